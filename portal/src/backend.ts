@@ -102,6 +102,8 @@ export type RoomStatus =
       position?: number
       latestUnixMs?: number
       graphics?: GraphicsView
+      /** What a cluster has reserved for it, such as `nvidia.com/gpu`. */
+      gpuResource?: string
       /** The game is paused and has no runner. It starts again when a player connects. */
       isEvicted?: true
     }

@@ -16,6 +16,7 @@ import type { State } from './core/documents.ts'
 import { followMerges } from './core/merged-games.ts'
 import { firstHost, invite } from './core/people.ts'
 import { expireUnused } from './core/unused-accounts.ts'
+import { usageOf } from './core/usage.ts'
 import { graphicsOf } from './core/views.ts'
 import { admittedIds } from './core/visitors.ts'
 import type { Services } from './http/context.ts'
@@ -29,7 +30,7 @@ import { DeviceCodes } from './sign-in/codes.ts'
 import { Oidc } from './sign-in/oidc.ts'
 import { Pairings } from './sign-in/pairings.ts'
 import { groupsHeaderWarning } from './sign-in/proxy.ts'
-import { Audit } from './state/audit.ts'
+import { Audit, endRecord } from './state/audit.ts'
 import { Library } from './state/library.ts'
 import { PortalMetrics } from './state/metrics.ts'
 import { Warnings } from './state/warnings.ts'
@@ -108,6 +109,7 @@ export class Portal implements AsyncDisposable {
     this.relays = new Relays(backend, this.server, log).on('rooms', () => this.#checkViewers())
     library.on('change', (before) => this.#onChange(before))
     library.on('unsaved', (error) => this.#onError(error))
+    library.on('endStored', (event) => audit.onEndStored(event))
     library.on('session', (event) => {
       metrics.onSession(event)
       audit.onSession(event)
@@ -127,6 +129,21 @@ export class Portal implements AsyncDisposable {
   /** What the host's page warns of now. */
   get warnings(): Warning[] {
     return this.#services.warnings.all
+  }
+
+  /** The host's message while the library is closed. */
+  get closedMessage(): string | undefined {
+    return this.#services.library.state.accounts.closed?.message
+  }
+
+  /** The records that all sessions would get if they ended now. For a backend whose sessions end with it. */
+  openRecords(result: string): AuditEntry[] {
+    const { sessions, queue } = this.#services.library.state.play
+    const atUnixMs = this.#services.now()
+    return [...sessions, ...queue].map((session) => ({
+      atUnixMs,
+      ...endRecord({ ...session, usage: usageOf(session, atUnixMs) }, result),
+    }))
   }
 
   /** Who plays or waits, by name. `since` is ISO 8601. */

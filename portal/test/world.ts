@@ -4,6 +4,7 @@
 import { createHash } from 'node:crypto'
 import type { DocumentStore, Game, RoomStatus } from '../src/backend.ts'
 import type { Play, State } from '../src/core/documents.ts'
+import type { EndEvent } from '../src/core/facts.ts'
 import { addPlayer, firstHost, personOf } from '../src/core/people.ts'
 import { play } from '../src/core/sessions.ts'
 import { Library, type LibraryOptions } from '../src/state/library.ts'
@@ -29,6 +30,8 @@ export class World {
   games: readonly Game[] = GAMES
   readonly rooms = new Map<string, RoomStatus>()
   readonly texts: { people?: string; sessions?: string } = {}
+  /** The ends that all portals so far have logged. */
+  readonly records: EndEvent[] = []
   /** What happens to the next writes. */
   faults: ('none' | 'lost' | 'unconfirmed')[] = []
   /** Runs before each write, and may fail or delay it. */
@@ -70,7 +73,7 @@ export class World {
           .digest()
           .subarray(0, bytes),
       backend: this.backend,
-    }))
+    }).on('endStored', (event) => this.records.push(event)))
   }
 
   async press(person: string, id = 'kart', replace = false): Promise<void> {

@@ -49,7 +49,7 @@ import { openData } from './storage/data.ts'
 import type { LibraryData } from './storage/data.ts'
 import { explainFullDisk, watchSpace } from './storage/disk-space.ts'
 import { uploadedCovers } from './storage/uploaded-covers.ts'
-import { eventLine, librarySummary, publicOrigin, servedLibrary, showLinks } from './terminal.ts'
+import { closedNotes, eventLine, librarySummary, publicOrigin, servedLibrary, showLinks } from './terminal.ts'
 
 export interface LibraryRunOptions {
   folder: string
@@ -163,7 +163,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
     uploadedCovers: uploadedCovers(config.dataFolder),
     onChange: (listener) => (onChange = listener),
   }
-  const portal = stack.use(new Portal({ backend, settings, log, ...reporters(screen, catalog, data) }))
+  const portal = await openPortal({ backend, settings, log }, { screen, catalog, data }, stack)
   portal.relays.on('rooms', () => sessions.onEncoders(portal.relays.encoders))
   const { metricsPort: port, url } = settings
   if (port !== undefined) stack.use(await openMetricsServer({ port, address: LOOPBACK, registry: portal.registry }))
@@ -178,6 +178,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
   if (!catalog.isComplete) void scan()
   const invite = args.service ? undefined : await portal.hostInvite()
   showLinks(screen, host, internet, { invite, url, moonlight: moonlight?.lines })
+  for (const note of closedNotes(portal)) screen.status(note)
   presence.ready(servedLibrary(portal, host, internet, url))
   if (url === '') logNewAddresses(screen, host, internet)
   await Promise.race([ended, repeat(() => FOLDER_CHECK_MS, signal, check)])
@@ -204,15 +205,25 @@ function logNewAddresses(screen: Screen, host: Host, internet: Internet | undefi
   })
 }
 
-function reporters(screen: Screen, catalog: Catalog, data: LibraryData): Pick<PortalOptions, 'onAudit' | 'onWarning'> {
-  return {
+/** Opens a portal that reports to the terminal and the audit log. */
+async function openPortal(
+  options: Pick<PortalOptions, 'backend' | 'settings' | 'log'>,
+  { screen, catalog, data }: { screen: Screen; catalog: Catalog; data: LibraryData },
+  stack: App['stack'],
+): Promise<Portal> {
+  const portal = new Portal({
+    ...options,
     onAudit: (entry) => {
       const line = eventLine(entry, catalog)
       if (line !== undefined) screen.status(line)
+      if (entry.action.startsWith('session-')) open.note()
       data.audit(entry)
     },
     onWarning: ({ message, hint }) => screen.status(`Warning: ${message} ${hint}`),
-  }
+  })
+  // It is closed after the portal, which can then end no more sessions.
+  const open = stack.use(await data.openSessions((result) => portal.openRecords(result)))
+  return stack.use(portal)
 }
 
 function backendOf(

@@ -45,7 +45,9 @@ const STEPS: Partial<Record<string, Exclude<Step, 'queue'>>> = {
   ImagePullFailed: 'image',
 } satisfies Partial<Record<ReasonOf<'PodScheduled' | 'RunnerReady' | 'RelayConnected'>, Step>>
 
-export function statusOf({ status: { conditions, queue, gameStarted, gameOutput, encoder } = {} }: Room): RoomStatus {
+export function statusOf({
+  status: { conditions, queue, gameStarted, gameOutput, encoder, gpu } = {},
+}: Room): RoomStatus {
   const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
   const reason = ENDS[reasonOf('Suspended')]
   if (reason !== undefined) return { step: 'ended', reason }
@@ -57,7 +59,12 @@ export function statusOf({ status: { conditions, queue, gameStarted, gameOutput,
       ...failureOf(conditions),
       ...(gameOutput && { output: gameOutput }),
     }
-  if (reasonOf('Ready') === 'Ready') return { step: gameStarted === false ? 'game' : 'ready', ...graphicsOf(encoder) }
+  if (reasonOf('Ready') === 'Ready')
+    return {
+      step: gameStarted === false ? 'game' : 'ready',
+      ...graphicsOf(encoder),
+      ...(gpu?.resource && { gpuResource: gpu.resource }),
+    }
   return waitOf(conditions, queue?.position)
 }
 

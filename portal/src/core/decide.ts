@@ -14,6 +14,7 @@ import { findPerson, homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
 import { applyVideoRules } from './session-video.ts'
 import { endSession, maxSessions } from './sessions.ts'
+import { followGpu } from './usage.ts'
 import { dropStaleVisitors } from './visitors.ts'
 
 const NO_ROOM_MS = 2 * MINUTE_MS
@@ -45,6 +46,10 @@ function endOf({ accounts, play }: State, owner: Person, session: Session, facts
   // A change of game still needs this session's group.
   const ofRoom = facts.isWithdrawing(session.room) ? undefined : roomEnd(session, facts)
   if (ofRoom !== undefined) return ofRoom
+  const { closed } = accounts
+  // Those who wait for their game have nothing to save, and need no countdown.
+  if (closed !== undefined && (session.readyAt === undefined || nowMs >= closed.endsAt))
+    return { reason: 'host', detail: `Maintenance: ${closed.message}`, isMaintenance: true }
   if (leftMs(accounts.limits, owner, session, nowMs) <= 0) return { reason: 'time' }
   if (nowMs >= untouchedAtMs(session, facts)) return { reason: 'untouched' }
   return nowMs >= abandonedAtMs({ accounts, play }, session, facts) ? { reason: 'idle' } : undefined
@@ -67,6 +72,7 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
   const { nowMs } = facts
   const status = facts.rooms.get(session.room)
   if (status !== undefined) session.hasRoom = true
+  followGpu(session, status)
   if (status?.step === 'ready' && session.readyAt === undefined) {
     session.readyAt = nowMs
     if (facts.games.get(session.game)?.onlyFor === undefined)

@@ -83,6 +83,8 @@ export const accountsDocument = v.object({
   graphics: v.exactOptional(graphicsChoice),
   /** Missing until a host sets them. */
   savesLimits: v.exactOptional(savesLimits),
+  /** Set while a host has closed the library. Sessions end at `endsAt`. */
+  closed: v.exactOptional(v.object({ message: v.string(), endsAt: v.number() })),
   /** Groups by the id of a discovered game. */
   shared: v.record(v.string(), names),
   /** `cover` is the version of an uploaded one. */
@@ -131,6 +133,8 @@ const session = v.object({
   /** The end of the last pause, and the length of all that have ended. */
   resumedAt: v.exactOptional(v.number()),
   pausedMs: v.exactOptional(v.number()),
+  /** For its record. The room may be gone by then. */
+  gpu: v.exactOptional(v.string()),
   isOpen: v.boolean(),
   visitors: v.array(visitor),
   player,

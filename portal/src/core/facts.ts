@@ -2,7 +2,7 @@
 // What the core knows besides its documents. Its functions change a draft of the state, and do no I/O.
 
 import { NestriError } from '@nestri/protocol'
-import type { EndReason } from '@nestri/protocol/library'
+import type { EndReason, SessionUsage } from '@nestri/protocol/library'
 import type { Game, RoomStatus } from '../backend.ts'
 
 export const MINUTE_MS = 60_000
@@ -48,12 +48,12 @@ export interface End {
   detail?: string
   hint?: string
   output?: string[]
+  /** The library was closed, and `detail` has the host's message. Earlier pages know no such reason. */
+  isMaintenance?: true
 }
 
-export type SessionEvent = { person: string; game: string } & (
-  | { type: 'start'; waitedMs: number }
-  | ({ type: 'end'; title: string } & End)
-)
+export type EndEvent = { type: 'end'; person: string; game: string; usage: SessionUsage } & End
+export type SessionEvent = { type: 'start'; person: string; game: string; waitedMs: number } | EndEvent
 
 /** 128 bits by default. */
 export function newSecret({ random }: Pick<Facts, 'random'>, bytes = 16): string {

@@ -10,6 +10,7 @@ import { isForHosts, problemFor } from './games.ts'
 import { carryGroup } from './group.ts'
 import { count, countedUntilMs, leftTodayMs } from './minutes.ts'
 import { findPerson, maySee } from './people.ts'
+import { usageOf } from './usage.ts'
 
 const MAX_ENDED = 100
 const MAX_DETAIL_CHARS = 400
@@ -39,6 +40,8 @@ export function play(state: State, person: Person, request: PlayRequest, facts: 
   if (game === undefined || !maySee(state.accounts, person, game)) throw new NestriError('ERR_NO_GAME')
   const before = sessionOf(state.play, person.handle)
   if (isRepeated(before, request)) return
+  const { closed } = state.accounts
+  if (closed !== undefined) throw new NestriError('ERR_LIBRARY_CLOSED', { message: closed.message })
   const problem = problemFor(person, game)
   if (problem !== undefined) throw refusal(problem)
   if (leftTodayMs(state.accounts.limits, person, before, facts.nowMs) <= 0) throw new NestriError('ERR_NO_MINUTES')
@@ -81,12 +84,14 @@ function wishesOf(request: PlayRequest): Partial<Session> {
 export function endSession({ accounts, play }: State, session: Session, end: End, facts: Facts): void {
   const { person, game, title, room, usesHostHome, readyAt } = session
   const owner = findPerson(accounts, person)
+  let endMs = facts.nowMs
   if (owner !== undefined && readyAt !== undefined) {
     // A room that ended while the portal was down may have ended long ago.
     const hasEnded = (facts.rooms.get(room)?.step ?? 'ended') === 'ended'
     const deadlineMs = end.reason === 'time' ? readyAt + session.seconds * 1_000 : 0
     const latestMs = hasEnded ? Math.max(deadlineMs, countedUntilMs(owner, readyAt) + 2 * MINUTE_MS) : Infinity
-    count(accounts.limits, owner, session, Math.min(facts.nowMs, latestMs))
+    endMs = Math.min(endMs, latestMs)
+    count(accounts.limits, owner, session, endMs)
   }
   if (session.startedAt !== undefined) play.closing.push({ person, room, usesHostHome })
   play.sessions = play.sessions.filter((other) => other.room !== room)
@@ -94,11 +99,11 @@ export function endSession({ accounts, play }: State, session: Session, end: End
   const detail = detailFor(owner, end)
   if (end.reason !== 'left')
     play.ended = [...play.ended, { person, title, reason: end.reason, ...detail }].slice(-MAX_ENDED)
-  facts.report({ ...end, type: 'end', person, game, title })
+  facts.report({ ...end, type: 'end', person, game, usage: usageOf(session, endMs) })
 }
 
-function detailFor(owner: Person | undefined, { detail }: End): { detail?: string } {
-  if (detail === undefined || (owner?.role !== 'host' && isForHosts(detail))) return {}
+function detailFor(owner: Person | undefined, { detail, isMaintenance }: End): { detail?: string } {
+  if (detail === undefined || (owner?.role !== 'host' && !isMaintenance && isForHosts(detail))) return {}
   return { detail: detail.slice(0, MAX_DETAIL_CHARS) }
 }
 

@@ -36,6 +36,7 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
   const ended = state.play.ended.find((one) => one.person === handle)
   const left = Math.max(0, Math.ceil(leftTodayMs(state.accounts.limits, person, session, facts.nowMs) / MINUTE_MS))
   const playsOnly = device.by === 'code'
+  const { closed } = state.accounts
   return {
     me: {
       handle,
@@ -51,6 +52,7 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
     ...(favourites && { favourites }),
     ...(session && { session: sessionView(state, session, facts) }),
     ...(ended && { ended }),
+    ...(closed && { closed: { message: closed.message, endsUnixMs: closed.endsAt } }),
     friends: [...state.play.sessions, ...state.play.queue]
       .filter((one) => one.readyAt !== undefined || findVisitor(one, caller)?.hasFollowed)
       .filter((one) => one !== session && maySee(state.accounts, person, facts.games.get(one.game)))
@@ -77,7 +79,7 @@ export function sessionView(state: State, session: Session, facts: Facts): Sessi
   const { room, game, title, isOpen, phoneCode, screen } = session
   const { codec, otherCodecs = [] } = facts.videoOf(room)
   const shownOn = showingDevice(session, findPerson(state.accounts, session.person), facts)
-  const endsUnixMs = endMs(state, session, facts)
+  const endsUnixMs = Math.min(endMs(state, session, facts), state.accounts.closed?.endsAt ?? Infinity)
   const { pauseSeconds } = facts.games.get(game) ?? {}
   return {
     ...{ id: room, game, title, isOpen },
@@ -131,7 +133,7 @@ function progressOf(
   if (position === 0) {
     const status = facts.rooms.get(session.room)
     if (status === undefined || status.step === 'ended') return { step: 'node' }
-    const { graphics: _graphics, hint: _hint, isEvicted: _isEvicted, ...progress } = status
+    const { graphics: _graphics, hint: _hint, gpuResource: _gpu, isEvicted: _isEvicted, ...progress } = status
     return progress
   }
   if (closing.some(({ person }) => person === session.person))
@@ -156,7 +158,10 @@ function endingOf(state: State, session: Session, facts: Facts): { ending?: Endi
     { reason: 'time', atUnixMs: endMs(state, session, facts) },
   ]
   const ending = endings.reduce((first, other) => (other.atUnixMs < first.atUnixMs ? other : first))
-  return session.readyAt !== undefined && ending.atUnixMs - facts.nowMs <= WARNING_MS ? { ending } : {}
+  const isSoon = session.readyAt !== undefined && ending.atUnixMs - facts.nowMs <= WARNING_MS
+  const { closed } = state.accounts
+  if (closed === undefined || (isSoon && ending.atUnixMs < closed.endsAt)) return isSoon ? { ending } : {}
+  return { ending: { reason: 'time', atUnixMs: closed.endsAt, closedMessage: closed.message } }
 }
 
 function visitorView(accounts: Accounts, session: Session, visitor: Visitor, facts: Facts): VisitorView {

@@ -203,6 +203,14 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     if (session !== undefined) endSession(state, session, { reason: 'host' }, facts)
     return { target: person }
   },
+  'close-library': ({ message, countdownSeconds }, { state, facts }) => {
+    state.accounts.closed = { message, endsAt: facts.nowMs + countdownSeconds * 1_000 }
+    return { target: `in ${countdownSeconds} s: ${message}` }
+  },
+  'open-library': (_, { state }) => {
+    delete state.accounts.closed
+    return { target: '' }
+  },
   'set-limits': (limits, { state, facts: { capacity } }) => {
     if (!isTimeZone(limits.timeZone)) throw refusal(`${limits.timeZone} is not a time zone, such as Europe/Paris`)
     if (limits.sessions > capacity.most) throw refusal(`at most ${capacity.most} sessions can run here`)

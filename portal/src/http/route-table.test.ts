@@ -102,6 +102,8 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'read-person-removal': [HOSTS, { person: 'ada' }, 'ok'],
   'remove-person': [HOSTS, { person: 'ada' }, 'ok'],
   'end-session': [HOSTS, { person: 'ada' }, 'ok'],
+  'close-library': [HOSTS, { message: 'Back at nine', countdownSeconds: 60 }, 'ok'],
+  'open-library': [HOSTS, {}, 'ok'],
   'set-video': [HOSTS, DEFAULT_VIDEO_RULES, 'ok'],
   'set-saves-limits': [HOSTS, { bytes: 1, fileBytes: 1, files: 1 }, 'ok'],
   'set-graphics': [HOSTS, { vendor: 'auto', name: '', codec: 'h264' }, 'ok'],

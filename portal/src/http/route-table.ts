@@ -127,6 +127,8 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'read-person-removal': post('host', 'unlimited', { fromMemory: true }),
   'remove-person': post('host', 'unlimited', { fromMemory: true }),
   'end-session': post('host', 'unlimited', { fromMemory: true }),
+  'close-library': post('host', 'unlimited', { fromMemory: true }),
+  'open-library': post('host', 'unlimited', { fromMemory: true }),
   'set-limits': post('host', 'unlimited'),
   'set-video': post('host', 'unlimited'),
   'set-saves-limits': post('host', 'unlimited'),

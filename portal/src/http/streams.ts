@@ -168,6 +168,7 @@ export class Streams implements Disposable {
         ...graphicsOf(session.room, facts.rooms),
         ...hintOf(session.room, facts.rooms),
       })),
+      ...(state.play.closing.length > 0 && { isSaving: true }),
       limits: state.accounts.limits,
       video: state.accounts.video ?? DEFAULT_VIDEO_RULES,
       graphics: state.accounts.graphics ?? DEFAULT_GRAPHICS,

@@ -2,7 +2,7 @@
 // The audit log, and the failures that the host's page shows.
 
 import type { AuditEntry, HostView } from '@nestri/protocol/library'
-import type { SessionEvent } from '../core/facts.ts'
+import type { EndEvent, SessionEvent } from '../core/facts.ts'
 
 const MAX_ENTRIES = 200
 const MAX_FAILURES = 10
@@ -27,15 +27,27 @@ export class Audit {
 
   onSession(event: SessionEvent): void {
     if (event.type === 'end' && event.reason === 'failed') {
-      const { title, person, detail = '', hint, output } = event
+      const { usage, person, detail = '', hint, output } = event
       const failure = {
-        message: `${title} failed for ${person}. ${detail}`,
+        message: `${usage.title} failed for ${person}. ${detail}`,
         ...(hint !== undefined && { hint }),
         ...(output && { output }),
       }
       this.failures = [failure, ...this.failures].slice(0, MAX_FAILURES)
     }
-    const result = event.type === 'end' ? event.reason : 'ok'
-    this.record({ actor: event.person, action: `session-${event.type}`, target: event.game, address: '', result })
+    if (event.type === 'start')
+      this.record({ actor: event.person, action: 'session-start', target: event.game, address: '', result: 'ok' })
   }
+
+  onEndStored(event: EndEvent): void {
+    this.record(endRecord(event, event.isMaintenance ? 'maintenance' : event.reason))
+  }
+}
+
+/** The one record of an ended session. */
+export function endRecord(
+  { person, game, usage }: Pick<EndEvent, 'person' | 'game' | 'usage'>,
+  result: string,
+): Omit<AuditEntry, 'atUnixMs'> {
+  return { actor: person, action: 'session-end', target: game, address: '', result, ...usage }
 }

@@ -10,7 +10,7 @@ import type { Backend, DocumentStore } from '../backend.ts'
 import { decide } from '../core/decide.ts'
 import { accountsDocument, EMPTY, parseDocument, sessionsDocument } from '../core/documents.ts'
 import type { Play, State } from '../core/documents.ts'
-import type { Facts, RoomReport, SessionEvent } from '../core/facts.ts'
+import type { EndEvent, Facts, RoomReport, SessionEvent } from '../core/facts.ts'
 import { MIN_SLEEP_MS, skipSleep } from '../core/sleep.ts'
 import { GameList } from './game-list.ts'
 import { InputTimes } from './input-times.ts'
@@ -41,6 +41,8 @@ interface Draft<T> {
 interface Events {
   change: [before: State]
   session: [SessionEvent]
+  /** The store no longer has this session, so no later portal will end it again. */
+  endStored: [EndEvent]
   /** A write in the background has failed. The next update tries again. */
   unsaved: [error: unknown]
 }
@@ -65,6 +67,8 @@ export class Library extends EventEmitter<Events> {
   readonly #saving = new Map<Part, Promise<void>>()
   /** The rooms that the running `update` closes. */
   #withdrawing: Play['closing'] = []
+  /** By room: the ends that wait for `endStored`. */
+  readonly #ends = new Map<string, EndEvent>()
   #state = EMPTY
   #isLoaded = false
   #draftedAtMs = Infinity
@@ -174,6 +178,7 @@ export class Library extends EventEmitter<Events> {
       const included = new Set(this.#unsaved[part])
       if (!document.holds(this.#state[part])) await document.write(this.#state[part])
       this.#unsaved[part] = this.#unsaved[part].filter((change) => !included.has(change))
+      this.#emitStoredEnds()
     }
     try {
       while (!document.holds(this.#state[part])) await document.inTurn(write)
@@ -229,8 +234,22 @@ export class Library extends EventEmitter<Events> {
     this.#state = state
     const decided = this.#draft(decide)
     this.#state = decided.after
-    for (const event of [...events, ...decided.events]) this.emit('session', event)
+    for (const event of [...events, ...decided.events]) {
+      this.emit('session', event)
+      if (event.type === 'end') this.#ends.set(event.usage.session, event)
+      this.#emitStoredEnds()
+    }
     if (this.#state !== shown) this.emit('change', shown)
+  }
+
+  #emitStoredEnds(): void {
+    if (this.#ends.size === 0) return
+    const stored = (this.#documents.play.possibleValues as Play[]).flatMap(({ sessions, queue }) => [
+      ...sessions,
+      ...queue,
+    ])
+    for (const [room, event] of this.#ends)
+      if (!stored.some((session) => session.room === room) && this.#ends.delete(room)) this.emit('endStored', event)
   }
 
   #open(part: Part, store: DocumentStore, parse: (text: string) => State[Part]): StoredDocument<State[Part]> {

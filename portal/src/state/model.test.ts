@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Random presses, limits, failed writes, crashes and restarts. The model knows only what an outsider could see: the stored
+// Random presses, limits, closings, failed writes, crashes and restarts. The model knows only what an outsider could see: the stored
 // documents, the rooms and the clock.
 
 import assert from 'node:assert/strict'
@@ -33,6 +33,10 @@ const ACTIONS = [
   'invite',
   'rename',
   'remove',
+  'close',
+  'open',
+  'open',
+  'open',
 ] as const
 type Step = [action: (typeof ACTIONS)[number], a: number, b: number]
 
@@ -48,6 +52,9 @@ class Model {
   readonly #roomOwners = new Map<string, string>()
   readonly #playedMs = new Map<string, number>()
   readonly #roomMs = new Map<string, number>()
+  /** Every session that the store has listed, with its owner. */
+  readonly #listed = new Map<string, string>()
+  #closedAtMs: number | undefined
   #queue: string[] = []
   #places = 0
   #wasFailing = false
@@ -68,7 +75,7 @@ class Model {
     const room = pick([...world.rooms.keys()], a)
     const limits = { sessions: a % 5, minutesPerSession: pick([0, 1, 2], b), minutesPerDay: pick([0, 2, 3, 1], b) }
     const actions: Record<Step[0], () => unknown> = {
-      press: async () => await world.press(person, pick(GAMES, b).id, b % 2 === 0),
+      press: async () => await this.#press(person, b),
       twice: async () => await Promise.allSettled([world.press(person), world.press(person, pick(GAMES, b).id)]),
       end: async () =>
         await updateNow((state, facts) => {
@@ -90,6 +97,8 @@ class Model {
         ),
       rename: async () => await update(({ accounts }) => editPerson(accounts, { person, name: pick(NAMES, b) })),
       remove: async () => await updateNow(({ accounts }) => removePerson(accounts, person)),
+      close: async () => await this.#setClosed(world.nowMs + pick([0, 30, 100], b) * 1_000),
+      open: async () => await this.#setClosed(undefined),
     }
     try {
       await actions[action]()
@@ -99,11 +108,59 @@ class Model {
     this.#check()
   }
 
+  async #press(person: string, b: number): Promise<void> {
+    const sessionId = (): string | undefined => sessionOf(this.world.state.play, person)?.room
+    await this.world.tick()
+    const before = sessionId()
+    try {
+      await this.world.press(person, pick(GAMES, b).id, b % 2 === 0)
+    } finally {
+      if (this.#closedAtMs !== undefined) assert.equal(sessionId(), before, 'Play has changed a closed library')
+    }
+  }
+
+  /** It must count at once, also while writes fail. */
+  async #setClosed(endsAt: number | undefined): Promise<void> {
+    await this.world.library.updateNow(({ accounts }) => {
+      if (endsAt === undefined) delete accounts.closed
+      else accounts.closed = { message: 'Back soon', endsAt }
+    })
+    this.#closedAtMs = endsAt
+  }
+
+  /** The sessions that the store lists now. */
+  get #open(): Map<string, string> {
+    const { sessions = [], queue = [] } = JSON.parse(this.world.texts.sessions ?? '{}') as Partial<Play>
+    return new Map([...sessions, ...queue].map(({ room, person }) => [room, person]))
+  }
+
+  /** Each session that the store has listed and lists no more has one record, and no session has two. */
+  checkRecords(): void {
+    const [open, { records, library }] = [this.#open, this.world]
+    const logged = records.map(({ usage }) => usage.session)
+    assertUnique(logged, 'a session has two records')
+    for (const { person, usage } of records) {
+      assert.equal(person, this.#listed.get(usage.session) ?? person)
+      assert.ok(!open.has(usage.session), 'a session has a record before its end')
+      assert.ok(usage.minutes + 0.06 >= (this.#roomMs.get(usage.session) ?? 0) / 60_000, 'a record lacks minutes')
+    }
+    // While writes fail, the store may list a Play that was refused, or have an end that it has not confirmed.
+    if (library.storageProblems.length > 0) return
+    for (const [room, person] of open) this.#listed.set(room, person)
+    for (const room of this.#listed.keys())
+      assert.ok(open.has(room) || logged.includes(room), 'a session has no record')
+  }
+
   /** Sessions end without waiting for the accounts, so a crash while writes fail forgets the minutes that were not stored. */
   #crash(): void {
     if (this.world.library.storageProblems.length > 0)
       for (const { handle, played } of this.#stored.people)
         this.#playedMs.set(handle, Math.min(this.#playedMs.get(handle) ?? 0, played?.ms ?? 0))
+    if (this.world.library.storageProblems.length > 0) {
+      this.#closedAtMs = this.#stored.closed?.endsAt
+      // The crash also takes the record of an end that the store has, but has not confirmed.
+      for (const room of this.#listed.keys()) if (!this.#open.has(room)) this.#listed.delete(room)
+    }
     this.world.restart()
   }
 
@@ -116,6 +173,9 @@ class Model {
     }
     await this.#tickUntilStored(seconds)
     const { minutesPerDay, minutesPerSession } = this.#stored.limits
+    if (world.nowMs >= (this.#closedAtMs ?? Infinity))
+      assert.deepEqual(world.wishes, [], 'a game outlasts the countdown')
+    if (this.#closedAtMs !== undefined) assert.deepEqual(world.state.play.queue, [], 'a closed library has a queue')
     for (const { person, room } of world.wishes) {
       assert.ok((this.#playedMs.get(person) ?? 0) < (minutesPerDay || Infinity) * 60_000, 'minutes per day')
       assert.ok((this.#roomMs.get(room) ?? 0) < (minutesPerSession || Infinity) * 60_000, 'minutes per session')
@@ -131,6 +191,7 @@ class Model {
   }
 
   #check(): void {
+    this.checkRecords()
     const { wishes, rooms, texts } = this.world
     const { queue = [] } = JSON.parse(texts.sessions ?? '{}') as Partial<Play>
     const { people, limits } = this.#stored
@@ -169,7 +230,7 @@ function assertUnique(list: unknown[], message: string): void {
   assert.equal(new Set(list).size, list.length, message)
 }
 
-test('nobody has two sessions, no limit is exceeded, no room is left over, and no home changes its owner', async () => {
+test('nobody has two sessions, no limit is exceeded, no room is left over, no home changes its owner, a closed library starts nothing, and each end has one record', async () => {
   const steps = fc.array(fc.noBias(fc.tuple(fc.constantFrom(...ACTIONS), fc.nat(599), fc.nat(599))), {
     maxLength: 150,
     size: 'max',
@@ -180,10 +241,11 @@ test('nobody has two sessions, no limit is exceeded, no room is left over, and n
     for (const name of [0, 1, 2]) await model.run(['invite', 0, name])
     for (const step of sequence) await model.run(step)
     world.faults = []
-    world.restart()
+    await model.run(['crash', 0, 0])
     for (const seconds of [301, 301, 0]) await world.tick(seconds).then(() => world.operate())
     const { sessions, queue, closing } = world.state.play
     assert.deepEqual([...world.rooms, ...sessions, ...queue, ...closing], [])
+    model.checkRecords()
   })
   await fc.assert(property, { seed: 1, numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 10_000 : 300 })
 })

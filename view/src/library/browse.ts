@@ -4,6 +4,8 @@
 import { EventEmitter, once } from 'node:events'
 import { hostname } from 'node:os'
 import {
+  closedText,
+  endingText,
   endText,
   isJoinable,
   stepText,
@@ -12,7 +14,7 @@ import {
   UNTOUCHED_MS,
   waitText,
 } from '@nestri/protocol/library'
-import type { CommandBody, Pass, PortalEvents, VideoRequest } from '@nestri/protocol/library'
+import type { CommandBody, LibraryState, Pass, PortalEvents, SessionView, VideoRequest } from '@nestri/protocol/library'
 import { cleanName } from '@nestri/protocol/viewer'
 import { isExpectedError, pause } from '@nestri/runtime'
 import { encode } from 'uqr'
@@ -112,11 +114,7 @@ export class LibraryBrowser {
       const entries = state === undefined ? [] : entriesOf(state, games)
       position = Math.max(0, Math.min(position, entries.length - 1))
       if (state !== undefined)
-        this.#show([
-          `${state.me.name}'s library`,
-          state.ended === undefined ? '' : endText(state.ended),
-          ...menuLines(entries, position),
-        ])
+        this.#show([`${state.me.name}'s library`, noticeOf(state), ...menuLines(entries, position)])
       const key = await this.#next()
       const entry = entries[position]
       if (key === 'leave') return { do: 'quit', text: '' }
@@ -148,7 +146,7 @@ export class LibraryBrowser {
     this.#touchedMs = performance.now()
     let warned: string | undefined
     while ((await this.#next()) !== 'leave' && ends.length === 0 && this.#seen.state?.session !== undefined) {
-      const warning = timeWarning(this.#seen.state.session, this.#seen.clock ?? 0)
+      const warning = warningOf(this.#seen.state.session, this.#seen.clock ?? 0)
       if (warning !== warned) overlay.note((warned = warning))
       await this.#checkTouched()
     }
@@ -184,6 +182,17 @@ export class LibraryBrowser {
     if (this.#keys.length === 0) await once(this.#changes, 'change')
     return this.#keys.shift() ?? ''
   }
+}
+
+function noticeOf({ closed, ended }: LibraryState): string {
+  if (closed !== undefined) return closedText(closed.message)
+  return ended === undefined ? '' : endText(ended)
+}
+
+function warningOf(session: SessionView, nowMs: number): string | undefined {
+  if (session.ending?.closedMessage === undefined) return timeWarning(session, nowMs)
+  const { title, text } = endingText(session.ending, nowMs)
+  return `${title}. ${text}`
 }
 
 /** The `screen` of `play`, from a mode such as `1920x1080@60`. SDL gives an unknown rate as 0. */

@@ -10,6 +10,8 @@ import type { LaunchConfig } from '../../config.ts'
 import { removeGameFolder } from '../../sandbox/remove-folder.ts'
 import { localHomeJobs } from './home-jobs.ts'
 import { keepLayersClean } from './layer-cleanup.ts'
+import { OpenSessions } from './open-sessions.ts'
+import type { OpenSessionsOptions } from './open-sessions.ts'
 import { reservedFile } from './reserved-file.ts'
 
 /** A larger log replaces the one before. */
@@ -21,6 +23,7 @@ export interface LibraryData extends AsyncDisposable {
   homeJobs: HomeJobs
   scratchFolder: string
   audit: (entry: AuditEntry) => void
+  openSessions: (records: OpenSessionsOptions['records']) => Promise<OpenSessions>
 }
 
 /** @throws {ExitError} if another library runs */
@@ -39,12 +42,15 @@ export async function openData({ dataFolder, path }: LaunchConfig, freeDisk: num
   await removeGameFolder(scratchFolder)
   const homeJobs = localHomeJobs({ dataFolder, path }, join(scratchFolder, 'transfers'), freeDisk)
   const cleanup = keepLayersClean({ dataFolder, path })
+  const audit = (entry: AuditEntry): void => appendEntry(log, entry)
   return {
     people: reservedFile(name),
     homes: homeJobs.list,
     homeJobs,
     scratchFolder,
-    audit: (entry) => appendEntry(log, entry),
+    audit,
+    openSessions: async (records) =>
+      await OpenSessions.open({ file: join(folder, 'open-sessions.log'), logs: [log, `${log}.1`], records, audit }),
     [Symbol.asyncDispose]: async () => {
       await using _held = lock
       await cleanup[Symbol.asyncDispose]()

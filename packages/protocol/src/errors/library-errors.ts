@@ -164,6 +164,12 @@ export const libraryErrors = {
     status: 409,
     retry: false,
   },
+  ERR_LIBRARY_CLOSED: {
+    message: 'the library is closed: {message}',
+    hint: 'Try again when the host has opened it.',
+    status: 409,
+    retry: false,
+  },
   ERR_NO_MINUTES: {
     message: 'your minutes for today are used up',
     hint: 'Come back tomorrow, or ask the host for more.',

@@ -32,6 +32,8 @@ export const MAX_COVER_BYTES = 4 * 1024 * 1024
 /** An uploaded cover in base64. With its command, it stays below the 1 MiB that nginx allows by default. */
 export const MAX_COVER_CHARS = 1_000_000
 export const MAX_TITLE_CHARS = 120
+export const MAX_CLOSED_MESSAGE_CHARS = 200
+export const MAX_COUNTDOWN_MINUTES = 60
 const MAX_FOLDERS = 32
 /** A client asks its player after this long without input, and ends the session `UNTOUCHED_GRACE_MS` later. */
 export const UNTOUCHED_MS = 20 * 60_000
@@ -72,16 +74,19 @@ export const libraryLimits = v.object({
 })
 export type LibraryLimits = v.InferOutput<typeof libraryLimits>
 
+function textLine(maxChars: number): v.GenericSchema<string> {
+  return v.pipe(
+    v.string(),
+    v.trim(),
+    v.maxLength(maxChars, `must have at most ${maxChars} characters`),
+    v.nonEmpty('must not be empty'),
+    v.regex(/^(?:\P{C}|[\u200C\u200D])+$/u, 'must be text without control characters'),
+  )
+}
+
 /** What a host has changed about a game. Title and seats count only for a found game. */
 export const gameEdit = v.object({
-  title: v.exactOptional(
-    v.pipe(
-      v.string(),
-      v.trim(),
-      v.maxLength(MAX_TITLE_CHARS),
-      v.regex(/^(?:\P{C}|[\u200C\u200D])+$/u, 'must be text without control characters'),
-    ),
-  ),
+  title: v.exactOptional(textLine(MAX_TITLE_CHARS)),
   seats: v.exactOptional(seats),
   needsKeyboard: v.exactOptional(v.boolean()),
   gamepadPreset: v.exactOptional(gamepadPreset),
@@ -214,6 +219,13 @@ export const hostCommands = {
   'read-person-removal': v.object({ person: handle }),
   'remove-person': v.object({ person: handle }),
   'end-session': v.object({ person: handle }),
+  /** Refuses Play with `message`, and ends all sessions after the countdown. It replaces an earlier closing. */
+  'close-library': v.object({
+    message: textLine(MAX_CLOSED_MESSAGE_CHARS),
+    countdownSeconds: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(MAX_COUNTDOWN_MINUTES * 60)),
+  }),
+  /** Also cancels a countdown. */
+  'open-library': nothing,
   'set-limits': libraryLimits,
   /** For the next sessions of found games. The limit also holds for games that follow the player's screen. */
   'set-video': videoRules,

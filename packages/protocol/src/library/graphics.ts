@@ -50,13 +50,17 @@ const FORMAT_TITLES: Readonly<Record<VideoFormat, string>> = {
   vp8: 'VP8',
 }
 
+/** Without the versions of driver and kernel, which Mesa appends in brackets. */
+export function rendererName(renderer: string): string {
+  return renderer.replace(/ \([^()]*\)$/, '')
+}
+
 /** `encoded by vah264enc (hardware), drawn by AMD Radeon RX 7600, H.264 High with zero copy`. */
 export function graphicsText({ encoder, encoderType, format, zeroCopy, renderer, direct3d }: GraphicsView): string {
   const encoded = `encoded by ${encoder} (${encoderType})`
   const path = zeroCopy === undefined ? '' : zeroCopy ? ' with zero copy' : ' from copied frames'
   const sent = format && FORMAT_TITLES[format] + path
-  // Mesa appends the versions of driver and kernel in brackets.
-  const drawn = renderer && `drawn by ${renderer === 'software' ? 'the CPU' : renderer.replace(/ \([^()]*\)$/, '')}`
+  const drawn = renderer && `drawn by ${renderer === 'software' ? 'the CPU' : rendererName(renderer)}`
   return [encoded, drawn, sent, direct3d && `Direct3D through ${direct3d}`].filter(Boolean).join(', ')
 }
 

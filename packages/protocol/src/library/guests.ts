@@ -5,6 +5,8 @@
 export interface Ending {
   reason: 'idle' | 'untouched' | 'time'
   atUnixMs: number
+  /** The host's message, if the library closes. `reason` is then `time`, which earlier pages know. */
+  closedMessage?: string
 }
 
 export interface GuestView {

@@ -30,10 +30,24 @@ const ENDING_TEXTS: Readonly<Record<Ending['reason'], string>> = {
   time: "Its owner's time is nearly up.",
 }
 
-/** A countdown in steps of 10 s, so that a screen reader can keep up. */
-export function endingText({ reason, atUnixMs }: Ending, nowMs: number): { title: string; text: string } {
+/** A countdown in minutes and at last in steps of 10 s, so that a screen reader can keep up. */
+export function countdownText(atUnixMs: number, nowMs: number): string {
   const seconds = 10 * Math.max(1, Math.ceil((atUnixMs - nowMs) / 10_000))
-  return { title: `The session ends within ${seconds} seconds`, text: ENDING_TEXTS[reason] }
+  return seconds > 120 ? minutesText(Math.ceil(seconds / 60)) : `${seconds} seconds`
+}
+
+export function endingText(
+  { reason, atUnixMs, closedMessage }: Ending,
+  nowMs: number,
+): { title: string; text: string } {
+  const left = countdownText(atUnixMs, nowMs)
+  return closedMessage === undefined
+    ? { title: `The session ends within ${left}`, text: ENDING_TEXTS[reason] }
+    : { title: `Save your game: the library closes within ${left}`, text: closedMessage }
+}
+
+export function closedText(message: string): string {
+  return `The library is closed: ${message}`
 }
 
 /** What a session does or waits for, as a heading. */

@@ -84,7 +84,7 @@ export interface SessionView {
   /** Set only if limits imply when the wait ends. */
   latestUnixMs?: number
   sinceUnixMs: number
-  /** When its minutes run out. */
+  /** When its minutes run out, or the library closes. */
   endsUnixMs?: number
   /** Somebody waits for its place, so changing the game means waiting in line. */
   isWanted?: true
@@ -129,6 +129,8 @@ export interface LibraryState {
   me: Named & { role: PersonRole; device: string; playsOnly: boolean; minutesLeftToday?: number; hasPin?: true }
   /** The library's address in links for others, if it may differ from the page's own. */
   url?: string
+  /** Play is refused, and running sessions end at `endsUnixMs`. */
+  closed?: { message: string; endsUnixMs: number }
   /** Games cannot save now. */
   isDiskFull?: true
   /** Moonlight apps can pair. */
@@ -156,7 +158,22 @@ export interface PersonView extends Named {
   login?: string
 }
 
-export interface AuditEntry {
+/** What a session has used. */
+export interface SessionUsage {
+  /** Its id. */
+  session: string
+  /** Of the game. */
+  title: string
+  /** Played, without pauses, to one decimal. */
+  minutes: number
+  /** From Play until the game was ready, or until the end if it never was. */
+  waitSeconds: number
+  /** Empty if it had none. */
+  gpu: string
+}
+
+/** The action `session-end` has the fields of `SessionUsage`. */
+export interface AuditEntry extends Partial<SessionUsage> {
   atUnixMs: number
   actor: string
   action: string
@@ -169,6 +186,8 @@ export interface AuditEntry {
 export interface HostView {
   /** Running ones, then the queue. `hint` says what keeps one from starting, and what to do. */
   sessions: (SessionView & { owner: Named; graphics?: GraphicsView; hint?: string })[]
+  /** The game of an ended session is still saving. */
+  isSaving?: true
   limits: LibraryLimits
   /** For found games. Earlier releases leave it out. */
   video?: VideoRules

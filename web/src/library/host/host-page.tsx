@@ -13,6 +13,7 @@ import { Page, Row, Section } from '../parts/page.tsx'
 import { Homes } from '../saves/homes.tsx'
 import { FoundGames } from './found-games.tsx'
 import { Limits } from './limits.tsx'
+import { Maintenance } from './maintenance.tsx'
 import { InviteButton, People } from './people.tsx'
 import { Sandboxes } from './sandbox.tsx'
 
@@ -119,6 +120,7 @@ function Now({ host }: { host: HostView }): VNode {
           )}
         </Section>
       )}
+      <Maintenance host={host} />
     </>
   )
 }

@@ -46,7 +46,8 @@ function placeFocus(title: string, preventScroll = false): void {
 }
 
 export function Page({ children, ...frame }: PageProps): VNode {
-  const { name = '', role, playsOnly, minutesLeftToday } = store.state?.me ?? {}
+  const { me, closed } = store.state ?? {}
+  const { name = '', role, playsOnly, minutesLeftToday } = me ?? {}
   return (
     <Frame {...frame}>
       <header class="masthead">
@@ -68,7 +69,14 @@ export function Page({ children, ...frame }: PageProps): VNode {
           <span class="sr-only">: account and devices</span>
         </Link>
       </header>
-      <main tabIndex={-1}>{children}</main>
+      <main tabIndex={-1}>
+        {closed && (
+          <p class="callout closed" role="alert">
+            <strong>The library is closed.</strong> <bdi>{closed.message}</bdi>
+          </p>
+        )}
+        {children}
+      </main>
     </Frame>
   )
 }

@@ -29,14 +29,15 @@ export function Hero({
   first,
   children,
 }: Parent & { game: GameView; lead: string; first: boolean }): VNode {
-  const { session } = store.state ?? {}
+  const { session, closed } = store.state ?? {}
   const own = session?.game === game.id ? session : undefined
+  const idleText = closed === undefined ? lead : 'Closed for now'
   const readyText = session?.isPaused ? 'Paused' : 'Still running'
   return (
     <section class="hero">
       <Cover game={game} />
       <div class="stack">
-        <p class="lead">{own === undefined ? lead : own.step === 'ready' ? readyText : stepText(own)}</p>
+        <p class="lead">{own === undefined ? idleText : own.step === 'ready' ? readyText : stepText(own)}</p>
         <h1 class={game.title.length > LONG_TITLE_CHARS ? 'long' : undefined}>
           <bdi>{game.title}</bdi>
         </h1>
@@ -56,10 +57,10 @@ export function Hero({
   )
 }
 
-function PlayButtons({ game, first }: { game: GameView; first: boolean }): VNode {
+function PlayButtons({ game, first }: { game: GameView; first: boolean }): VNode | null {
   const lack = browserProblem()
   if (lack !== undefined) return <p class="callout">{lack}</p>
-  const { session, me } = store.state ?? {}
+  const { session, me, closed } = store.state ?? {}
   if (session?.game === game.id) {
     return (
       <>
@@ -75,6 +76,7 @@ function PlayButtons({ game, first }: { game: GameView; first: boolean }): VNode
       </>
     )
   }
+  if (closed !== undefined) return null
   if (game.problem !== undefined) return <p class="callout">This game cannot start: {sentence(game.problem)}</p>
   if (session === undefined)
     return (
@@ -116,8 +118,13 @@ export function GameScreen({ id }: { id: string }): VNode {
   )
 }
 
+/** Whether a game can start without ending another. */
+function isFree(): boolean {
+  return store.state?.session === undefined && store.state?.closed === undefined
+}
+
 function Details({ game }: { game: GameView }): VNode {
-  const { favourites = [], session } = store.state ?? {}
+  const { favourites = [] } = store.state ?? {}
   const { value: details } = useAnswer(async () => await readGame(game.id), game.id)
   const isFavourite = favourites.includes(game.id)
   const hasState = game.isEmulated && game.home === 'person' && game.problem === undefined
@@ -128,7 +135,7 @@ function Details({ game }: { game: GameView }): VNode {
           {isFavourite && <span class="star" />}
           {isFavourite ? 'Remove favourite' : 'Add to favourites'}
         </Button>
-        {hasState && session === undefined && (
+        {hasState && isFree() && (
           <Confirm
             text="Start afresh"
             question={`Start ${game.title} afresh?`}

@@ -20,7 +20,7 @@ export function Home({ state, games }: { state: LibraryState; games: GameView[] 
   const featured = running ?? recent[0] ?? games.find(({ problem }) => problem === undefined) ?? games[0]
   return (
     <Page title="Library" art={featured}>
-      <Ended ended={state.ended} />
+      <Ended ended={state.ended} isClosed={state.closed !== undefined} />
       {state.isDiskFull && (
         <p class="callout">
           Games cannot save until the host frees disk space. If a save was damaged, go back to an earlier one under
@@ -55,8 +55,10 @@ export function Home({ state, games }: { state: LibraryState; games: GameView[] 
   )
 }
 
-function Ended({ ended }: { ended: LibraryState['ended'] }): VNode | null {
+function Ended({ ended, isClosed }: { ended: LibraryState['ended']; isClosed: boolean }): VNode | null {
   if (ended === undefined || ended.reason === 'quit') return null
+  // The page's banner already says it.
+  if (isClosed && ended.reason === 'host') return null
   return (
     <div class="callout heading ended" role="alert">
       <span>{endText(ended)}</span>

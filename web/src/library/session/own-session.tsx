@@ -137,7 +137,8 @@ function Undecodable({ session }: { session: SessionView }): VNode {
 
 function questionOf(session: SessionView, isRefused: boolean, nowMs: number): Question | undefined {
   const { visitors, ending } = session
-  if (ending?.reason === 'untouched') return { ...endingText(ending, nowMs), answers: [] }
+  if (ending?.reason === 'untouched' || ending?.closedMessage !== undefined)
+    return { ...endingText(ending, nowMs), answers: [] }
   if (isRefused) return restartQuestion(session)
   const asker = visitors.find(({ asks }) => asks)
   return asker && requestOf(asker)
@@ -145,7 +146,7 @@ function questionOf(session: SessionView, isRefused: boolean, nowMs: number): Qu
 
 function useNotices(session: SessionView, blind: VisitorView | undefined, nowMs: number): void {
   useNotice(session.step === 'ready' ? session.isWanted && 'Somebody is waiting for a free place.' : undefined)
-  useNotice(timeWarning(session, nowMs))
+  useNotice(session.ending?.closedMessage === undefined ? timeWarning(session, nowMs) : undefined)
   useNotice(
     store.state?.isDiskFull && "The host's disk is full. Do not overwrite a saved game until there is space again.",
   )

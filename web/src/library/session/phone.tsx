@@ -12,7 +12,7 @@ import { useAnswer } from '../parts/hooks.ts'
 import { Gate } from '../parts/page.tsx'
 import { Refused } from '../screens/sign-in.tsx'
 import { useGuestView } from './guest-view.ts'
-import { NextGame, Visit } from './visit.tsx'
+import { Closed, NextGame, Visit } from './visit.tsx'
 
 /** A second scan opens a new tab, which should be the same player. */
 const SECRET_KEY = 'nestri:phone'
@@ -38,6 +38,7 @@ export function PhoneVisit({ secret }: { secret: string }): VNode {
     await refresh()
     return await send('guest-pass', { secret })
   }
+  if (isOver && view?.ending?.closedMessage !== undefined) return <Closed message={view.ending.closedMessage} />
   if (isOver)
     return (
       <Refused

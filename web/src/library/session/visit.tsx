@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Somebody else's session, as a friend or by a guest link.
 
-import { endingText, timeWarning } from '@nestri/protocol/library'
+import { closedText, endingText, timeWarning } from '@nestri/protocol/library'
 import type { Ending, FriendView, Pass } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
@@ -28,10 +28,7 @@ export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNo
   useEffect(() => {
     if (notice !== undefined) notify(notice)
   }, [notice])
-  if (friend?.access === undefined)
-    return (
-      <Refused title="This session is over for you" problem={notice ?? 'It has ended, or its owner has closed it.'} />
-    )
+  if (friend?.access === undefined) return <Over hasEnded={friend === undefined} notice={notice} />
   if (friend.isWaiting) return <NextGame title={findGame(friend.game)?.title ?? 'The next game'} />
   return (
     <Visit
@@ -46,8 +43,17 @@ export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNo
   )
 }
 
+function Over({ hasEnded, notice }: { hasEnded: boolean; notice: string | undefined }): VNode {
+  const { closed } = store.state ?? {}
+  if (hasEnded && closed !== undefined) return <Closed message={closed.message} />
+  return (
+    <Refused title="This session is over for you" problem={notice ?? 'It has ended, or its owner has closed it.'} />
+  )
+}
+
 export function GuestVisit({ secret }: { secret: string }): VNode {
   const { view, isOver } = useGuestView(secret)
+  if (isOver && view?.ending?.closedMessage !== undefined) return <Closed message={view.ending.closedMessage} />
   return (
     <Visit
       title={`You are ${view?.name ?? 'a guest'}`}
@@ -61,6 +67,11 @@ export function GuestVisit({ secret }: { secret: string }): VNode {
 function tabId(): string {
   if (typeof history.state !== 'string') history.replaceState(crypto.getRandomValues(new Uint32Array(4)).join('-'), '')
   return String(history.state)
+}
+
+/** What visitors see when the closing of the library has ended their session. */
+export function Closed({ message }: { message: string }): VNode {
+  return <Refused title="This session has ended" problem={closedText(message)} />
 }
 
 /** What a group sees between two games. */
