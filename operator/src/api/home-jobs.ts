@@ -10,6 +10,10 @@ import { HOME_LABEL, MANAGED_BY } from './labels.ts'
 
 export const REQUESTS_ANNOTATION = 'nestri.io/home-requests'
 export const ANSWERS_ANNOTATION = 'nestri.io/home-answers'
+/** On a relay: the volumes of its library's deleted homes, whose files are gone. */
+export const ERASED_ANNOTATION = 'nestri.io/erased-volumes'
+/** The detail of a waiting answer that may take long. */
+export const ERASING = 'their files are being erased'
 export const HOME_JOB_PORT = 8090
 export const MAX_HOME_REQUESTS = 64
 
@@ -57,6 +61,11 @@ export function requestsIn(document: KubeObject | undefined): HomeRequest[] {
 /** The operator's answer to a request, once there is one. */
 export function answerIn(document: KubeObject | undefined, id: string): HomeAnswer | undefined {
   return parseAnnotation(answers, document?.metadata.annotations?.[ANSWERS_ANNOTATION])?.find((one) => one.id === id)
+}
+
+/** The names in a relay's ERASED_ANNOTATION. */
+export function erasedVolumes({ metadata }: KubeObject): string[] {
+  return parseAnnotation(v.array(v.string()), metadata.annotations?.[ERASED_ANNOTATION]) ?? []
 }
 
 /**

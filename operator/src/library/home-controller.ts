@@ -16,6 +16,7 @@ import { limitRangesOf } from '../helper-pods/resources.ts'
 import type { ReconcileResult } from '../kube/contract.ts'
 import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
+import { isApiError } from '../kube/errors.ts'
 import { isOwnedBy, keyOf, keyText, resources } from '../kube/objects.ts'
 import type { PersistentVolumeClaim, Pod } from '../kube/objects.ts'
 import { savesClaim } from '../room/children/references.ts'
@@ -26,6 +27,7 @@ import { HOLDS_BACKUPS, isBackupClaim } from '../room/state/backup-claim.ts'
 import { INDEX } from '../room/state/informers.ts'
 import type { RoomInformers } from '../room/state/informers.ts'
 import { isTerminal } from '../room/state/observed.ts'
+import { deleteClaim, followErasure, withoutErasure } from './home-deletion.ts'
 import { homeJobName, renderHomeJobPod } from './home-job-pod.ts'
 import { homeRoom } from './home-room.ts'
 import { namedBy } from './informers.ts'
@@ -98,10 +100,10 @@ async function answerTo(
   earlier: Answer | undefined,
 ): Promise<Answer> {
   const pod = pods.find(({ metadata }) => metadata.name === homeJobName(request))
-  if (pod !== undefined) return stateOf(pod)
+  if (pod !== undefined && request.action !== 'delete') return stateOf(pod)
   if (earlier !== undefined && earlier.state !== 'waiting') return earlier
   try {
-    return await begin(pass, request)
+    return await advance(pass, request, pod)
   } catch (error) {
     pass.signal.throwIfAborted()
     const detail = messageOf(error).slice(0, MAX_DETAIL_CHARS)
@@ -119,23 +121,38 @@ function stateOf(pod: Pod): Answer {
 }
 
 /** @throws with the reason for a refusal */
-async function begin(pass: Pass, request: HomeRequest): Promise<Answer> {
+async function advance(pass: Pass, request: HomeRequest, pod: Pod | undefined): Promise<Answer> {
   const { client, informers, namespace, signal } = pass
   const key = { namespace, name: `${request.home}-home` }
   const claim = await client.get(resources.persistentVolumeClaims, key, signal)
   if (claim === undefined && request.action === 'delete') return { state: 'deleted', detail: '' }
   requireOwnHome(pass, key.name, claim)
-  if (informers.pods.byIndex(INDEX.claim, keyText(key)).some((pod) => !isTerminal(pod)))
-    return { state: 'waiting', detail: 'another room is using them' }
-  if (request.action === 'delete') {
-    if (claim?.metadata.uid !== request.claimUid)
-      throw new Error(`${key.name} is not the volume that was to be deleted`)
-    await client.delete(resources.persistentVolumeClaims, key, { uid: request.claimUid, signal })
-    return { state: 'deleted', detail: '' }
-  }
+  const isUsed = informers.pods.byIndex(INDEX.claim, keyText(key)).some((one) => !isTerminal(one))
+  if (isUsed && pod === undefined) return { state: 'waiting', detail: 'another room is using them' }
+  if (claim !== undefined && request.action === 'delete') return await deleteHome(pass, request, claim, pod)
   if (claim?.metadata.deletionTimestamp !== undefined)
     return { state: 'waiting', detail: 'their volume is being deleted' }
   return await startPod(pass, request, claim)
+}
+
+async function deleteHome(
+  pass: Pass,
+  request: HomeRequest,
+  claim: PersistentVolumeClaim,
+  pod: Pod | undefined,
+): Promise<Answer> {
+  const { name, uid, deletionTimestamp } = claim.metadata
+  if (uid !== request.claimUid) throw new Error(`${name} is not the volume that was to be deleted`)
+  // No pod can mount a claim that is being deleted.
+  if (!claim.spec?.volumeName || deletionTimestamp !== undefined) return await deleteClaim(pass, claim)
+  if (pod !== undefined) return await followErasure(pass, claim, pod)
+  try {
+    await startPod(pass, request, claim)
+    return { state: 'waiting', detail: 'the pod that erases them has not started' }
+  } catch (error) {
+    if (!isApiError(error, 'Forbidden')) throw error
+    return await withoutErasure(pass, claim, error.message)
+  }
 }
 
 function requireOwnHome(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The short pod that serves one job on a home. Pure.
+// The short pod that serves one job on a home, or erases it. Pure.
 
 import { LIBRARY_LABEL } from '../api/game.ts'
 import { HOME_JOB_PORT } from '../api/home-jobs.ts'
@@ -13,6 +13,7 @@ import { volumePlacement } from '../helper-pods/placement.ts'
 import type { VolumeFacts } from '../helper-pods/placement.ts'
 import type { Applied } from '../kube/contract.ts'
 import type { LimitRange } from '../kube/objects.ts'
+import { ERASE_SCRIPT } from './home-deletion.ts'
 
 const HOME = '/home/nestri'
 /** Frees the home if portal and operator are both gone. It is longer than the portal lets a job run. */
@@ -37,11 +38,14 @@ export function renderHomeJobPod(pod: HomeJobPod): Applied {
     'app.kubernetes.io/name': 'nestri-home-job',
     [LIBRARY_LABEL]: relay.metadata.name,
   }
-  const container = {
-    name: 'job',
+  const server = {
     args: ['home-job', HOME, request.tokenHash],
     ports: [{ name: 'job', containerPort: HOME_JOB_PORT }],
     readinessProbe: { tcpSocket: { port: 'job' }, periodSeconds: 1 },
+  }
+  const container = {
+    name: 'job',
+    ...(request.action === 'delete' ? { command: ['sh', '-c', ERASE_SCRIPT, 'sh', HOME] } : server),
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [
       { name: 'home', mountPath: HOME },

@@ -10,7 +10,14 @@ import type { HomeJobRun, HomeJobs } from '@nestri/portal'
 import { NestriError } from '@nestri/protocol'
 import type { HomeJobResult } from '@nestri/protocol/library'
 import { hashOf, logFailure, messageOf, pause } from '@nestri/runtime'
-import { answerIn, HOME_JOB_PORT, MAX_HOME_REQUESTS, mayBeHomeOf, REQUESTS_ANNOTATION } from '../api/home-jobs.ts'
+import {
+  answerIn,
+  ERASING,
+  HOME_JOB_PORT,
+  MAX_HOME_REQUESTS,
+  mayBeHomeOf,
+  REQUESTS_ANNOTATION,
+} from '../api/home-jobs.ts'
 import type { HomeRequest } from '../api/home-jobs.ts'
 import { relayNames } from '../api/relay.ts'
 import type { KubeClient } from '../kube/contract.ts'
@@ -107,7 +114,7 @@ export class ClusterHomeJobs implements HomeJobs {
         answerIn(await this.#client.get(resources.configMaps, this.#document, signal), id) ?? {}
       if (state === 'refused') throw refusal(detail)
       if (state !== 'waiting') return detail
-      if (performance.now() > endMs) throw refusal(`the saved games cannot be opened: ${detail}`)
+      if (performance.now() > endMs && detail !== ERASING) throw refusal(`the saved games cannot be opened: ${detail}`)
     }
   }
 

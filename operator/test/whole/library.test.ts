@@ -8,12 +8,13 @@ import { DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import { createLogger, hashOf, waitFor } from '@nestri/runtime'
 import { conditionOf } from '../../src/api/conditions.ts'
 import { GAMES } from '../../src/api/game.ts'
-import { answerIn, REQUESTS_ANNOTATION } from '../../src/api/home-jobs.ts'
+import { answerIn, erasedVolumes, REQUESTS_ANNOTATION } from '../../src/api/home-jobs.ts'
 import { RELAYS } from '../../src/api/relay.ts'
 import { ROOMS } from '../../src/api/room.ts'
 import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
 import { createKube } from '../../src/kube/kube.ts'
 import { resources, type ResourceType } from '../../src/kube/objects.ts'
+import { ERASE_SCRIPT } from '../../src/library/home-deletion.ts'
 import { clusterBackend } from '../../src/portal/backend.ts'
 import { documentStore } from '../../src/portal/document-store.ts'
 import { grantChartRights, runWholeOperator } from '../support/whole-operator.ts'
@@ -26,7 +27,7 @@ await grantChartRights(server, [
   { apiGroups: ['nestri.io'], resources: ['nestrirooms'], verbs: ['create', 'patch', 'delete'] },
   { apiGroups: [''], resources: ['persistentvolumeclaims'], verbs: ['delete'] },
 ])
-stack.use(await runWholeOperator(server))
+stack.use(await runWholeOperator(server, { NESTRI_BACKUP_CLAIM: 'default/vault-home' }))
 const access = await fromKubeConfigFiles([await server.kubeconfigFile()])
 const kube = stack.use(createKube({ access, userAgent: 'test', log: createLogger('test', 'silent') }))
 const { client } = kube
@@ -76,6 +77,8 @@ test('the status of a game says why it cannot be played', async () => {
   const env = [{ name: 'A', valueFrom: { secretKeyRef: { name: 'main-portal-people', key: 'people.json' } } }]
   await create(GAMES, 'thief', { title: 'Thief', room: { runner: { env } } })
   await Promise.all([says('kart', 'NoLibrary'), says('own', 'HostHome'), says('thief', 'InvalidSpec')])
+  await create(GAMES, 'reader', { title: 'Reader', room: { storage: { library: { existingClaim: 'vault-home' } } } })
+  await says('reader', 'InvalidSpec')
   await create(RELAYS, 'main', { exposure: { type: 'ClusterIP' }, portal: { maxSessions: 2 } })
   await says('kart', 'Listed')
 })
@@ -172,6 +175,7 @@ test("requests reach only the library's homes, one pod at a time", async () => {
     foreign: { ...managed, 'nestri.io/library': 'other' },
     named: managed,
     released: managed,
+    vault: { ...managed, 'nestri.io/library': 'main' },
   })) {
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
     const claim = { apiVersion: 'v1', kind: claims.kind, metadata: { ...key(`${home}-home`), labels }, spec }
@@ -199,6 +203,7 @@ test("requests reach only the library's homes, one pod at a time", async () => {
 
   for (const home of ['database', 'private', 'foreign', 'named'])
     for (const action of ['create', 'delete']) assert.match(await request(action, home), /not a home of this library/)
+  for (const action of ['open', 'create', 'delete']) assert.match(await request(action, 'vault'), /holds the backups/)
   assert.match(await request('delete', 'released', 'from-a-backup'), /not the volume/)
   assert.match(await request('open', 'missing'), /no volume/)
   await request('open', 'released')
@@ -215,6 +220,54 @@ test("requests reach only the library's homes, one pod at a time", async () => {
     ),
   )
   await client.delete(ROOMS, key('outside'))
+})
+
+test("a deleted home's files are erased before its claim goes, or the host hears why they would stay", async () => {
+  const { persistentVolumeClaims: claims, persistentVolumes: volumes } = resources
+  const labels = { 'app.kubernetes.io/managed-by': 'nestri-operator', 'nestri.io/library': 'main' }
+  const sessions = key('main-portal-sessions')
+  const cases = [
+    ['erased', 'Retain', 'Succeeded', 'deleted'],
+    ['stuck', 'Retain', 'Failed', 'refused'],
+    ['plain', 'Delete', 'Failed', 'deleted'],
+  ] as const
+  for (const [at, [home, persistentVolumeReclaimPolicy, phase, outcome]] of cases.entries()) {
+    const [accessModes, size] = [['ReadWriteOnce'], { storage: '1Mi' }]
+    const ofVolume = {
+      spec: { accessModes, capacity: size, hostPath: { path: '/none' }, persistentVolumeReclaimPolicy },
+    }
+    await client.create(volumes, { apiVersion: 'v1', kind: volumes.kind, metadata: { name: home }, ...ofVolume })
+    const ofClaim = {
+      metadata: { ...key(`${home}-home`), labels },
+      spec: { accessModes, resources: { requests: size }, volumeName: home },
+    }
+    const { uid: claimUid } = (await client.create(claims, { apiVersion: 'v1', kind: claims.kind, ...ofClaim }))
+      .metadata
+    const id = String(at).repeat(15) + 'e'
+    const annotations = {
+      [REQUESTS_ANNOTATION]: JSON.stringify([
+        { id, action: 'delete', home, claimUid, game: '', tokenHash: hashOf(id) },
+      ]),
+    }
+    await client.mergePatch(resources.configMaps, sessions, { metadata: { annotations } })
+    const pod = await until('the pod', async () => await client.get(resources.pods, key(`saved-games-${id}`)))
+    assert.equal(pod.spec?.containers[0]?.command?.[2], ERASE_SCRIPT)
+    const isKept = async () => (await client.get(claims, key(`${home}-home`)))?.metadata.deletionTimestamp === undefined
+    assert.ok(await isKept())
+    await server.request('PATCH', `/api/v1/namespaces/default/pods/saved-games-${id}/status`, {
+      body: { status: { phase } },
+    })
+    const answer = await until('the answer', async () => {
+      const found = answerIn(await client.get(resources.configMaps, sessions), id)
+      return found?.state !== 'waiting' && found
+    })
+    assert.deepEqual([answer.state, await isKept()], [outcome, outcome === 'refused'])
+    if (outcome === 'refused') assert.match(answer.detail, /files would stay in the volume stuck/)
+  }
+  assert.deepEqual(erasedVolumes((await client.get(RELAYS, key('main'))) ?? assert.fail()), ['erased'])
+  await client.mergePatch(resources.configMaps, sessions, {
+    metadata: { annotations: { [REQUESTS_ANNOTATION]: null } },
+  })
 })
 
 test("removes a job's pod from a node that never answers", async () => {

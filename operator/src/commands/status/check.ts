@@ -4,7 +4,18 @@
 import type { Named } from '../../api/game-groups.ts'
 
 export interface Check extends Partial<Named> {
-  topic: 'address' | 'https' | 'operator' | 'relay' | 'portal' | 'collection' | 'games' | 'rooms' | 'homes' | 'sandbox'
+  topic:
+    | 'address'
+    | 'https'
+    | 'operator'
+    | 'relay'
+    | 'portal'
+    | 'collection'
+    | 'games'
+    | 'rooms'
+    | 'homes'
+    | 'volumes'
+    | 'sandbox'
   /** Only a fault changes the exit status. */
   level: 'ok' | 'warning' | 'fault'
   /** Stable, for programs. */

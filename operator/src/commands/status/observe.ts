@@ -18,6 +18,7 @@ import { ifAllowed } from '../if-allowed.ts'
 import type { Check } from './check.ts'
 import { checkHttps } from './https.ts'
 import { checkOperator, checkPortal } from './leaders.ts'
+import type { ObservedStorage } from './volumes.ts'
 
 export interface ObservedRelay {
   relay: Relay
@@ -36,6 +37,7 @@ export interface ObservedNamespace {
   collections: Collection[]
   /** Whether a restore runs, or was interrupted. */
   isRestoring?: boolean
+  storage?: ObservedStorage
 }
 
 /** Kinds that the cluster does not know, as under an older chart, count as empty. */
@@ -45,16 +47,25 @@ export async function observeNamespace(connection: Connection): Promise<Observed
   const list = async <T extends KubeObject>(type: ResourceType<T>): Promise<T[]> =>
     served.includes(type.plural) ? await kube.client.list(type, { namespace, signal }) : []
   const found = await list(RELAYS)
-  const [operator, relays, rooms, games, collections, journal] = await Promise.all([
+  const [operator, relays, rooms, games, collections, journal, storage] = await Promise.all([
     checkOperator(connection),
     Promise.all(found.map(async (relay) => await observeRelay(relay, connection))),
     list(ROOMS),
     list(GAMES),
     list(COLLECTIONS),
     ifAllowed(kube.client.get(resources.configMaps, { namespace, name: JOURNAL }, signal)),
+    observeStorage(connection),
   ])
   const isRestoring = journal !== undefined && journal !== 'forbidden'
-  return { server: access.server, namespace, operator, relays, rooms, games, collections, isRestoring }
+  return { server: access.server, namespace, operator, relays, rooms, games, collections, isRestoring, storage }
+}
+
+async function observeStorage({ kube: { client }, namespace, signal }: Connection): Promise<ObservedStorage> {
+  const [volumes, claims] = await Promise.all([
+    ifAllowed(client.list(resources.persistentVolumes, { signal })),
+    ifAllowed(client.list(resources.persistentVolumeClaims, { namespace, signal })),
+  ])
+  return volumes === 'forbidden' || claims === 'forbidden' ? { volumes: [], claims: [] } : { volumes, claims }
 }
 
 async function observeRelay(relay: Relay, connection: Connection): Promise<ObservedRelay> {

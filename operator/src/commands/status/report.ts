@@ -13,6 +13,7 @@ import { CONDITION_TYPES, needsAction } from '../../api/reasons.ts'
 import type { Room } from '../../api/room.ts'
 import type { Check } from './check.ts'
 import type { ObservedNamespace, ObservedRelay } from './observe.ts'
+import { volumeChecks } from './volumes.ts'
 
 export interface Session {
   room: string
@@ -47,7 +48,7 @@ const USUAL_WAITS = new Set(['WaitingForGPU', 'HomeInUse', 'SaveVolumeTerminatin
 const RESTORING = { reason: 'RestoreUnfinished', message: 'a restore is unfinished. If it has stopped, run it again.' }
 
 export function reportOf(observed: ObservedNamespace): Report {
-  const { server, namespace, operator, relays, rooms, games, collections, isRestoring } = observed
+  const { server, namespace, operator, relays, rooms, games, collections, isRestoring, storage } = observed
   const awake = rooms.filter(({ status }) => !['Suspending', 'Suspended', 'Terminating'].includes(status?.phase ?? ''))
   const checks = [
     ...relays.flatMap(addressChecks),
@@ -58,6 +59,13 @@ export function reportOf(observed: ObservedNamespace): Report {
     ...roomChecks(awake, games),
     ...(isRestoring ? [check('homes', 'fault', RESTORING)] : []),
     ...homeChecks(relays),
+    ...(storage
+      ? volumeChecks(
+          namespace,
+          storage,
+          relays.map(({ relay }) => relay),
+        )
+      : []),
     ...sandboxChecks([...games, ...rooms.filter((room) => gameOf(room, games) === undefined)]),
   ]
   const isEmpty = !isRestoring && [relays, rooms, games, collections].every((objects) => objects.length === 0)

@@ -39,7 +39,7 @@ test('a room is refused exactly if its pod would mount the claim with the backup
 
 test('a runner that mounted the claim before it held backups is deleted, even if its spec has changed since', () => {
   const volumes = [{ name: 'library', persistentVolumeClaim: { claimName: 'vault' } }]
-  const seen = { room: aRoom({}, { epoch: 1 }), pod: merged(aPod(running()), { spec: { volumes } }) }
+  const seen = { room: aRoom({}, { epoch: 1 }), pod: merged(aPod(running()), { spec: { containers: [], volumes } }) }
   assert.equal(decide(seen).deletePod, undefined)
   assert.equal(decide({ ...seen, config: { ...CONFIG, backupClaim: 'play/vault' } }).deletePod?.uid, 'pod-uid')
 })

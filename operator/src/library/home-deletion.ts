@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Deletes a home for good. A pod first erases its files, because a volume may outlive its claim: by the policy Retain,
+// or in a provisioner's archive.
+
+import { ERASED_ANNOTATION, erasedVolumes, ERASING } from '../api/home-jobs.ts'
+import type { HomeAnswer } from '../api/home-jobs.ts'
+import { RELAYS } from '../api/relay.ts'
+import type { Relay } from '../api/relay.ts'
+import { keyOf, resources } from '../kube/objects.ts'
+import type { PersistentVolumeClaim, Pod } from '../kube/objects.ts'
+import type { LibraryOptions } from './informers.ts'
+
+/** Shorter than the portal waits for an answer. */
+const START_WITHIN_MS = 120_000
+const MAX_ERASED_VOLUMES = 200
+
+type Pass = Pick<LibraryOptions, 'client' | 'clock'> & { relay: Relay; signal: AbortSignal }
+type Answer = Omit<HomeAnswer, 'id'>
+
+/**
+ * Erases everything in the folder `$1`, and fails if anything stays. It follows no link. The folder itself and
+ * `lost+found` may belong to root, so errors count only by what is left.
+ */
+export const ERASE_SCRIPT = `cd "$1" || exit 1
+find . -mindepth 1 -maxdepth 1 -type d -exec chmod -R u+rwx {} + 2>/dev/null
+find . -mindepth 1 -maxdepth 1 -exec rm -rf {} + 2>/dev/null
+left=$(find . -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit) || exit 1
+[ -z "$left" ] || { echo "$left cannot be removed" >&2; exit 1; }`
+
+/** Deletes a claim, but no later one of the same name. */
+export async function deleteClaim({ client, signal }: Pass, claim: PersistentVolumeClaim): Promise<Answer> {
+  await client.delete(resources.persistentVolumeClaims, keyOf(claim), { uid: claim.metadata.uid ?? '', signal })
+  return { state: 'deleted', detail: '' }
+}
+
+/**
+ * Follows the pod that erases a home, and deletes the claim when it has finished.
+ * @throws if the files would stay
+ */
+export async function followErasure(pass: Pass, claim: PersistentVolumeClaim, pod: Pod): Promise<Answer> {
+  const phase = pod.status?.phase
+  if (phase === 'Succeeded') {
+    await noteErased(pass, claim)
+    return await deleteClaim(pass, claim)
+  }
+  const waitedMs = pass.clock.unixMs() - Date.parse(pod.metadata.creationTimestamp ?? '')
+  if (phase === 'Running' || (phase !== 'Failed' && waitedMs < START_WITHIN_MS))
+    return { state: 'waiting', detail: ERASING }
+  return await withoutErasure(pass, claim, faultOf(pod))
+}
+
+function faultOf({ status: { phase, containerStatuses = [], conditions = [] } = {} }: Pod): string {
+  const { terminated, waiting } = containerStatuses[0]?.state ?? {}
+  if (phase === 'Failed') return terminated?.message ?? 'its pod has failed'
+  return `its pod does not start (${waiting?.reason ?? conditions.find(({ status }) => status === 'False')?.message ?? phase})`
+}
+
+/**
+ * Deletes a home that cannot be erased, as on a dead node, provided that Kubernetes then deletes the volume.
+ * @throws otherwise
+ */
+export async function withoutErasure(pass: Pass, claim: PersistentVolumeClaim, cause: string): Promise<Answer> {
+  const name = claim.spec?.volumeName ?? ''
+  const volume = await pass.client.get(resources.persistentVolumes, { namespace: '', name }, pass.signal)
+  if (volume === undefined || volume.spec?.persistentVolumeReclaimPolicy === 'Delete')
+    return await deleteClaim(pass, claim)
+  const { namespace, name: claimName } = claim.metadata
+  throw new Error(
+    `the home is not deleted, because files would stay in the volume ${name}. To give it up anyway, run: kubectl delete pvc ${claimName} -n ${namespace}. The cause: ${cause.trim()}`,
+  )
+}
+
+/** So that the status does not offer to bind the empty volume again. */
+async function noteErased({ client, relay, signal }: Pass, { spec }: PersistentVolumeClaim): Promise<void> {
+  const names = [...new Set([...erasedVolumes(relay), spec?.volumeName])].slice(-MAX_ERASED_VOLUMES)
+  const metadata = { annotations: { [ERASED_ANNOTATION]: JSON.stringify(names) } }
+  await client.mergePatch(RELAYS, keyOf(relay), { metadata }, signal)
+}
