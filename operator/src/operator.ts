@@ -26,6 +26,7 @@ import { withoutClaimDetails } from './library/game-obstacle.ts'
 import { createHomeController } from './library/home-controller.ts'
 import { HOME_JOB_INDEXERS, SESSION_INDEXERS, sharingRoomParts } from './library/informers.ts'
 import { createSessionController } from './library/session-controller.ts'
+import { createShortageController } from './library/shortage-controller.ts'
 import { createRelayWatcher } from './relay-pods/watcher.ts'
 import { createRelayController } from './relay/controller.ts'
 import { RELAY_INDEXERS } from './relay/informers.ts'
@@ -100,8 +101,8 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
     createClaimController({ client: kube.client, claims: caches.claims, metrics, log, clock }),
     createRelayController({ ...common, keys, config: config.relay }),
     createRoomController({ ...common, signers: keys, workers: roomWorkers, watchNamespaces }),
-    createHomeController(common),
-    createCollectionController(common),
+    createShortageController({ ...common, watchNamespaces }),
+    ...[createHomeController, createCollectionController].map((create) => create(common)),
     ...[createInventoryController, createZoneController, createGameController, createSessionController].map((create) =>
       create(common),
     ),

@@ -92,6 +92,13 @@ export interface CoverStore {
   write: (game: string, image: Uint8Array | undefined) => Promise<void>
 }
 
+/** What a waiting room lacks on one node, or in the quota. All amounts of a resource have the same unit. */
+export interface Shortage {
+  lacks: Readonly<Record<string, number>>
+  /** What the end of a session would free there, by its room. */
+  holders: Readonly<Record<string, Readonly<Record<string, number>>>>
+}
+
 /** `output` has a failed game's last lines. Only hosts see it, `hint` and `graphics`. */
 export type RoomStatus =
   | {
@@ -101,6 +108,8 @@ export type RoomStatus =
       hint?: string
       position?: number
       latestUnixMs?: number
+      /** Curing any one of them lets the room start. */
+      shortages?: readonly Shortage[]
       graphics?: GraphicsView
       /** What a cluster has reserved for it, such as `nvidia.com/gpu`. */
       gpuResource?: string

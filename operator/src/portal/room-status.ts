@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a session's NestriRoom waits for, in words for its player and for the host. Pure.
 
-import type { RoomStatus } from '@nestri/portal'
+import type { RoomStatus, Shortage } from '@nestri/portal'
 import { VIDEO_FORMATS } from '@nestri/protocol'
 import type { EndReason, GraphicsView, Step } from '@nestri/protocol/library'
 import { causeText } from '@nestri/protocol/viewer'
@@ -11,6 +11,7 @@ import { adviceForGame, firstUnmet, waitCauseOf } from '../api/obstacles.ts'
 import { needsAction } from '../api/reasons.ts'
 import type { ReasonOf } from '../api/reasons.ts'
 import type { Room } from '../api/room.ts'
+import { shortagesOf } from '../api/shortages.ts'
 
 type Conditions = readonly Condition[] | undefined
 
@@ -45,9 +46,8 @@ const STEPS: Partial<Record<string, Exclude<Step, 'queue'>>> = {
   ImagePullFailed: 'image',
 } satisfies Partial<Record<ReasonOf<'PodScheduled' | 'RunnerReady' | 'RelayConnected'>, Step>>
 
-export function statusOf({
-  status: { conditions, queue, gameStarted, gameOutput, encoder, gpu } = {},
-}: Room): RoomStatus {
+export function statusOf(room: Room): RoomStatus {
+  const { conditions, queue, gameStarted, gameOutput, encoder, gpu } = room.status ?? {}
   const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
   const reason = ENDS[reasonOf('Suspended')]
   if (reason !== undefined) return { step: 'ended', reason }
@@ -65,7 +65,7 @@ export function statusOf({
       ...graphicsOf(encoder),
       ...(gpu?.resource && { gpuResource: gpu.resource }),
     }
-  return waitOf(conditions, queue?.position)
+  return waitOf(conditions, queue?.position, shortagesOf(room))
 }
 
 function graphicsOf(encoder: NonNullable<Room['status']>['encoder'] = {}): { graphics?: GraphicsView } {
@@ -92,7 +92,7 @@ function failureOf(conditions: Conditions): { detail?: string; hint: string } {
   return { ...(cause && { detail: cause.text.replace(/ Tell the host\.$/, '') }), hint: adviceOf(conditions) }
 }
 
-function waitOf(conditions: Conditions, position: number | undefined): RoomStatus {
+function waitOf(conditions: Conditions, position: number | undefined, shortages: readonly Shortage[]): RoomStatus {
   const { type = '', reason = '' } = firstUnmet(conditions) ?? {}
   const hasNode = conditionOf(conditions, 'PodScheduled')?.status === 'True'
   const { heading, text } = causeText(waitCauseOf(conditions)) ?? {}
@@ -102,6 +102,7 @@ function waitOf(conditions: Conditions, position: number | undefined): RoomStatu
     ...(text && { detail: text }),
     ...((text !== undefined || needsAction(type, reason)) && { hint: adviceOf(conditions) }),
     ...(position !== undefined && { position }),
+    ...(shortages.length > 0 && { shortages }),
   }
 }
 

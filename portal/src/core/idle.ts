@@ -7,6 +7,7 @@ import { MINUTE_MS } from './facts.ts'
 import type { Facts } from './facts.ts'
 import { pauseLimitMs } from './pauses.ts'
 import { maxSessions } from './sessions.ts'
+import { isInTheWay } from './shortages.ts'
 
 /** How long an owner may be away: if nobody waits, and otherwise. The latter also holds in the queue. */
 const AWAY_MS = { alone: 5 * MINUTE_MS, contended: 2 * MINUTE_MS }
@@ -53,6 +54,7 @@ export function isWanted(state: State, session: Session, facts: Facts): boolean 
   const { queue, sessions } = state.play
   if (session.startedAt === undefined) return true
   if (session.usesHostHome && queue.some(({ game }) => facts.games.get(game)?.home.of === 'host')) return true
+  if (isInTheWay(sessions, session, facts)) return true
   const waitsForGpu = sessions.some(({ room }) => 'position' in (facts.rooms.get(room) ?? {}))
   return waitsForGpu || (queue.length > 0 && sessions.length + queue.length > maxSessions(state, facts))
 }

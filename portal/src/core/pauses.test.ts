@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { game, World } from '../../test/world.ts'
 import { editPerson, personOf } from './people.ts'
+import { sessionView } from './views.ts'
 
 /** Ada has 30 minutes, has played 10, and her game has just paused. */
 async function paused(limits: object = { minutesPerDay: 30 }) {
@@ -57,6 +58,22 @@ test('a paused session gives its place to somebody who waits', async () => {
   assert.equal(await endAfter(600), undefined)
   await world.press('cy')
   assert.equal(await endAfter(0), 'idle')
+})
+
+test('a paused session yields to one that lacks the CPU that it holds, and no page sees the shortage', async () => {
+  const { world, endAfter } = await paused()
+  await world.press('ben')
+  await world.settle()
+  const [ada = '', ben = ''] = world.wishes.map(({ room }) => room)
+  const waits = (cpu: number) =>
+    world.rooms.set(ben, { step: 'node', shortages: [{ lacks: { cpu }, holders: { [ada]: { cpu: 500 } } }] })
+  world.library.passes.set([world.wishes[1]?.pass ?? ''])
+  waits(600)
+  assert.equal(await endAfter(600), undefined)
+  waits(500)
+  const waiting = world.state.play.sessions[1] ?? assert.fail()
+  assert.doesNotMatch(JSON.stringify(sessionView(world.state, waiting, world.library.facts())), /holders/)
+  assert.equal(await endAfter(1), 'idle')
 })
 
 test("a game's own time replaces the hour", async () => {

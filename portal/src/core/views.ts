@@ -133,8 +133,15 @@ function progressOf(
   if (position === 0) {
     const status = facts.rooms.get(session.room)
     if (status === undefined || status.step === 'ended') return { step: 'node' }
-    const { graphics: _graphics, hint: _hint, gpuResource: _gpu, isEvicted: _isEvicted, ...progress } = status
-    return progress
+    // The other fields are for hosts, or for the portal alone.
+    const { step, heading, detail, position: place, latestUnixMs } = status
+    return {
+      step,
+      ...(heading !== undefined && { heading }),
+      ...(detail !== undefined && { detail }),
+      ...(place !== undefined && { position: place }),
+      ...(latestUnixMs !== undefined && { latestUnixMs }),
+    }
   }
   if (closing.some(({ person }) => person === session.person))
     return { step: 'queue', detail: 'Your last game is still saving.' }
