@@ -23,16 +23,18 @@ interface Layout {
   /** GPUs of each node, by vendor. Nodes are called `VENDOR-N`. */
   gpus: Record<string, number[]>
   tainted?: boolean
+  /** Whether the nodes offer shares of GPUs. */
+  shared?: boolean
   env?: Record<string, string>
 }
 
 /** Replaces all GPU nodes and objects, and starts an operator. Relay pods are on GPU nodes, unless those are tainted. */
-async function setUp({ gpus, tainted = false, env = {} }: Layout): Promise<AsyncDisposable> {
+async function setUp({ gpus, tainted = false, shared = false, env = {} }: Layout): Promise<AsyncDisposable> {
   await games.clear(['NestriRoom', 'NestriRelay', 'StatefulSet', 'Pod', 'Secret'])
   await games.request('DELETE', `${NODES}?labelSelector=gpu`)
   await games.request('PATCH', `${NODES}/node-0`, { spec: { unschedulable: !tainted } })
   for (const [vendor, sizes] of Object.entries(gpus)) {
-    const key = `${vendor}.com/gpu`
+    const key = `${vendor}.com/gpu${shared ? '.shared' : ''}`
     for (const [index, size] of sizes.entries()) {
       // Just enough CPU and memory, so that the scheduler's own wish to spread is as strong as it gets.
       const capacity = { [key]: String(size), cpu: String(size * 2 + 2), memory: `${size * 4 + 2}Gi` }
@@ -100,6 +102,13 @@ for (const [placement, nodes] of Object.entries({ pack: 1, spread: 2 })) {
   })
 }
 
+test("with the placement spread, rooms on shared GPUs use all nodes evenly, also beside the relay's", async () => {
+  await using _ = await setUp({ gpus: { nvidia: times(4, 8) }, shared: true, env: { NESTRI_GPU_PLACEMENT: 'spread' } })
+  const nodes: string[] = []
+  for (let index = 0; index < 8; index++) nodes.push(await place(`room-${index}`, { gpu: { mode: 'shared' } }))
+  assert.deepEqual(nodes.toSorted().join(), '0,0,1,1,2,2,3,3'.replaceAll(/\d/g, 'nvidia-$&'))
+})
+
 test("a room takes the other vendor's GPU if another workload has the first, and while it is queued", async () => {
   await using _ = await setUp({ gpus: { nvidia: [1], amd: [1] } })
   const containers = [{ name: 'training', image: 'none', resources: { limits: { 'nvidia.com/gpu': '1' } } }]
@@ -152,4 +161,45 @@ test('a local home is created on a GPU node, and one that is elsewhere is named 
   await games.clear(['NestriRoom'])
   await games.create('NestriRoom', 'bo', game('bo', 'exclusive'))
   assert.match(await games.untilReason('NestriRoom', 'bo', 'VolumeOnOtherNode'), /bo-home can be used only on node-0/)
+})
+
+/** Plays k3s's provisioner: the volume is a folder on the node that the scheduler has chosen. */
+async function provision(claim: string): Promise<void> {
+  const { uid, node } = await eventually(async () => {
+    const { metadata } = await games.get('PersistentVolumeClaim', claim)
+    return { uid: metadata.uid, node: metadata.annotations?.['volume.kubernetes.io/selected-node'] ?? assert.fail(claim) }
+  })
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }]
+  const spec = {
+    storageClassName: 'local-path',
+    capacity: { storage: '1Ti' },
+    accessModes: ['ReadWriteOnce'],
+    claimRef: { namespace: games.name, name: claim, uid },
+    local: { path: `/homes/${claim}` },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+  }
+  await games.request('POST', '/api/v1/persistentvolumes', { metadata: { name: claim }, spec })
+}
+
+test('ten people who tried their first game in turn all get a GPU together, and the next reads which node is full', async () => {
+  await using _ = await setUp({ gpus: { nvidia: times(5, 2) }, tainted: true })
+  await games.request('POST', '/apis/storage.k8s.io/v1/storageclasses', {
+    metadata: { name: 'local-path' },
+    provisioner: 'rancher.io/local-path',
+    volumeBindingMode: 'WaitForFirstConsumer',
+  })
+  const game = (name: string): object => ({ ...ROOM, storage: { home: { name, storageClassName: 'local-path' } } })
+  const people = Array.from({ length: 11 }, (_, index) => `p${index}`)
+  for (const person of people) {
+    await games.create('NestriRoom', person, game(person))
+    await provision(`${person}-home`)
+    await nodeOf(person)
+    if (person === 'p0') continue
+    await games.request('DELETE', games.path('NestriRoom', person))
+    await eventually(async () => await assert.rejects(games.get('Pod', `${person}-runner`)))
+  }
+  // Ten homes fill all ten GPUs, so the eleventh person has to wait.
+  await Promise.all(people.slice(1, 10).map(async (person) => await place(person, game(person))))
+  await games.create('NestriRoom', 'p10', game('p10'))
+  assert.match(await games.untilReason('NestriRoom', 'p10', 'WaitingForGPU'), /p10-home binds it to nvidia-\d, so/)
 })
