@@ -3,7 +3,7 @@
 
 import { open } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { backupFileOf, freeDiskOf, parseCommand } from '@nestri/cli'
+import { backupFileOf, EXIT_USAGE, freeDiskOf, parseCommand } from '@nestri/cli'
 import { checkBackup, EXIT_INCOMPLETE, Reserve } from '@nestri/homes/backup'
 import { accountsDocument, parseDocument } from '@nestri/portal'
 import { ExitError, messageOf, printable, runApp, standardError, standardOutput } from '@nestri/runtime'
@@ -19,6 +19,11 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async ({ signal }) => {
   const own = readConfig({ isQuiet: true })
   // Also if a signal interrupts it.
   process.exitCode = 1
+  if (values.home !== undefined)
+    throw new ExitError(
+      EXIT_USAGE,
+      '--home needs --namespace, because only a cluster restores one home while the library runs. For one machine, see docs/backups.md, "Restore one person".',
+    )
   if (values.check) {
     const checkAccounts = (text: string, path: string): void => void parseDocument(accountsDocument, text, path)
     process.exitCode = await checkBackup(file, { workingFolder: own.workingFolder, checkAccounts, signal })

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The operator: turns NestriRoom and NestriRelay resources into running rooms and relays. Its image also runs the
-// self-test and the library's portal.
+// self-test, the library's portal and scheduled backups.
 
 import { setFlagsFromString } from 'node:v8'
 import { ExitError, runApp, systemClock } from '@nestri/runtime'
@@ -19,6 +19,7 @@ const USAGE = `Usage: operator [self-test [--namespace NAME] [--relay NAME] [--t
        operator host-link
        operator home-job FOLDER TOKEN_HASH
        operator scan FOLDER TOKEN_HASH [ADDRESS]
+       operator backup FOLDER CRONJOB KEEP
 
 Runs the NestriRoom and NestriRelay resources of a cluster. It finds the cluster by KUBECONFIG, the pod's service account
 or ~/.kube/config, and takes its settings from environment variables (docs/configuration.md).
@@ -29,6 +30,7 @@ or ~/.kube/config, and takes its settings from environment variables (docs/confi
   host-link   in the portal's container: print a link that signs the host in, once
   home-job    in a pod that the operator starts: let the portal work on the saved games in FOLDER
   scan        in a pod that the operator starts: list the ROMs in FOLDER for a NestriCollection
+  backup      in a pod of the chart's CRONJOB: back up NESTRI_NAMESPACE into FOLDER, and keep the newest KEEP files
 `
 
 async function main(app: App, config: OperatorConfig): Promise<void> {
@@ -56,16 +58,18 @@ async function main(app: App, config: OperatorConfig): Promise<void> {
     const { runPortal } = await import('./portal/run.ts')
     return await runPortal(args[0], config, await findCluster(config.access), app)
   }
-  if (command !== undefined && command !== 'self-test') {
-    throw new ExitError(64, `"${command}" is not a command\n\n${USAGE}`)
+  if (command === 'backup') {
+    const { runBackupJob } = await import('./commands/scheduled/run.ts')
+    return await runBackupJob(args, config, app)
   }
-  const access = await findCluster(config.access)
   if (command === 'self-test') {
+    const access = await findCluster(config.access)
     const options = readSelfTestArguments(args)
     await using kube = createKube({ access, userAgent: 'nestri-self-test', log })
-    await selfTest(kube.client, options, { log, signal })
-    return
+    return await selfTest(kube.client, options, { log, signal })
   }
+  if (command !== undefined) throw new ExitError(64, `"${command}" is not a command\n\n${USAGE}`)
+  const access = await findCluster(config.access)
   await runOperator(
     {
       ...{ config, access, log, clock: systemClock },

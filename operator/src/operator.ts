@@ -3,6 +3,8 @@
 
 import type { Clock, Logger } from '@nestri/runtime'
 import { pause } from '@nestri/runtime'
+import type { Registry } from 'prom-client'
+import { BACKUP_SELECTOR, CRON_JOBS } from './api/backup.ts'
 import { COLLECTIONS } from './api/collection.ts'
 import { GAMES } from './api/game.ts'
 import { MANAGED_BY_SELECTOR } from './api/labels.ts'
@@ -27,6 +29,8 @@ import { createHomeController } from './library/home-controller.ts'
 import { HOME_JOB_INDEXERS, SESSION_INDEXERS, sharingRoomParts } from './library/informers.ts'
 import { createSessionController } from './library/session-controller.ts'
 import { createShortageController } from './library/shortage-controller.ts'
+import { observeBackups } from './metrics/backups.ts'
+import { observeCollections } from './metrics/collections.ts'
 import { createRelayWatcher } from './relay-pods/watcher.ts'
 import { createRelayController } from './relay/controller.ts'
 import { RELAY_INDEXERS } from './relay/informers.ts'
@@ -75,9 +79,8 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
     ...(settings.leaderElection ? { fence } : {}),
   })
   const election = settings.leaderElection ? createElection(options, kube) : undefined
-  const caches = createCaches(kube, settings.watchNamespaces)
-  observeRooms(metrics.registry, caches.rooms)
-  observeRelays(metrics.registry, caches.relays)
+  const caches = createCaches(kube, settings)
+  observeAll(metrics.registry, caches)
   const recorder = createEventRecorder({
     client: kube.unfencedClient,
     reportingController: REPORTING_CONTROLLER,
@@ -140,8 +143,16 @@ function createElection({ config, log, clock }: OperatorOptions, kube: Kube): Le
   })
 }
 
-/** Every cache that a controller reads. */
-function createCaches(kube: Kube, namespaces: readonly string[]) {
+function observeAll(registry: Registry, caches: ReturnType<typeof createCaches>): void {
+  observeRooms(registry, caches.rooms)
+  observeRelays(registry, caches.relays)
+  observeCollections(registry, caches.collections)
+  observeBackups(registry, caches.backupJobs)
+}
+
+/** Every cache that a controller or a metric reads. */
+function createCaches(kube: Kube, { watchNamespaces: namespaces, backupClaim }: OperatorConfig['settings']) {
+  const backupJobs = { namespaces: backupClaim.split('/', 1), labelSelector: BACKUP_SELECTOR, optional: true }
   const children = { namespaces, labelSelector: MANAGED_BY_SELECTOR }
   return {
     rooms: kube.informer(ROOMS, {
@@ -169,5 +180,7 @@ function createCaches(kube: Kube, namespaces: readonly string[]) {
     nodes: kube.informer(resources.nodes),
     deviceClasses: kube.informer(DEVICE_CLASSES, { optional: true }),
     runtimeClasses: kube.informer(RUNTIME_CLASSES, { optional: true }),
+    // The chart grants the right only with backup.existingClaim.
+    ...(backupClaim !== '' && { backupJobs: kube.informer(CRON_JOBS, backupJobs) }),
   }
 }

@@ -14,7 +14,12 @@ await runApp({ name: 'backup', logLevel: 'warn' }, async (app) => {
   const { values, positionals } = parseCommand('backup', process.argv.slice(2))
   const file = backupFileOf('backup', positionals)
   const target = file === '-' ? file : resolve(readCommandConfig().workingFolder, file)
-  const options = { target, reserve: new Reserve(freeDiskOf('backup', values.limit)), image: values.image }
+  const options = {
+    target,
+    reserve: new Reserve(freeDiskOf('backup', values.limit)),
+    image: values.image,
+    allowsInUse: values['allow-in-use'],
+  }
   // Also if a signal interrupts it.
   process.exitCode = 1
   await withCluster(values, app, async (connection) => {

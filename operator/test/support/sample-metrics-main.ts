@@ -3,12 +3,17 @@
 // a real operator needs an API server. Says its port on stdout. Arguments name further watched rooms.
 
 import { openMetricsServer } from '@nestri/runtime'
+import { RECORD_ANNOTATION } from '../../src/api/backup.ts'
+import type { BackupRecord } from '../../src/api/backup.ts'
+import type { Collection } from '../../src/api/collection.ts'
 import { RELAYS } from '../../src/api/relay.ts'
 import type { RelayStatus } from '../../src/api/relay.ts'
 import { ROOMS } from '../../src/api/room.ts'
 import type { Room, RoomStatus } from '../../src/api/room.ts'
 import { declareProcessMetrics } from '../../src/kube/manager.ts'
 import { createKubeMetrics } from '../../src/kube/metrics.ts'
+import { observeBackups } from '../../src/metrics/backups.ts'
+import { observeCollections } from '../../src/metrics/collections.ts'
 import { observeRelays } from '../../src/relay/metrics.ts'
 import { observeRooms } from '../../src/room/metrics.ts'
 import { TestCache } from './cache.ts'
@@ -49,6 +54,14 @@ relays.set({
   ...aRelay(),
   status: { readyReplicas: 1, conditions: [condition('Degraded', 'True', 'NodeLost')] } as RelayStatus,
 })
+const fullest = [{ claim: 'ada-home', usedRatio: 0.4 }]
+const backup = { file: 'a.tar.gz', writtenAtMs: Date.now(), bytes: 1e6, volumes: { whole: 3 }, lacking: [], fullest }
+const record: BackupRecord = { endedAtMs: Date.now(), freeBytes: 1e9, backup }
+const annotations = { [RECORD_ANNOTATION]: JSON.stringify(record), 'nestri.io/backup-max-age-hours': '30' }
+const metadata = { namespace: 'nestri', name: 'sample', annotations }
+observeBackups(metrics.registry, { list: () => [{ apiVersion: 'batch/v1', kind: 'CronJob', metadata }] })
+const collection = { metadata, status: { conditions: [condition('Ready', 'True', 'Listed')] } }
+observeCollections(metrics.registry, { list: () => [collection as unknown as Collection] })
 metrics.leader.set({ name: 'nestri-operator' }, 1)
 metrics.watchConnected.set({ resource: 'nestrirooms' }, 1)
 

@@ -27,6 +27,8 @@ export const manifestSchema = v.object({
   namespace: v.string(),
   /** Of the namespace, such as its Pod Security level. */
   labels: v.record(v.string(), v.string()),
+  /** Of the namespace, such as a service mesh's. 0.2.0 did not record them. */
+  annotations: v.optional(v.record(v.string(), v.string())),
   /** For a restore that finds no operator. */
   pods: v.optional(podSettings),
   /** Claims that a game had open. */

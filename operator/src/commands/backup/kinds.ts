@@ -2,6 +2,8 @@
 // The kinds of objects that a backup can hold, and how a namespace's are read.
 
 import { NESTRI_GAME_DEFAULT_SPEC } from '@nestri/protocol'
+import { BACKUP_JOB_NAME, CRON_JOBS } from '../../api/backup.ts'
+import type { CronJob } from '../../api/backup.ts'
 import { COLLECTION_LABEL, COLLECTIONS } from '../../api/collection.ts'
 import type { Collection } from '../../api/collection.ts'
 import { GAMES } from '../../api/game.ts'
@@ -46,6 +48,7 @@ export const KINDS: readonly ResourceType<Saved>[] = [
   resourceType('monitoring.coreos.com/v1', 'PrometheusRule', 'prometheusrules'),
   resources.deployments,
   resourceType('apps/v1', 'DaemonSet', 'daemonsets'),
+  CRON_JOBS,
   GAMES,
   COLLECTIONS,
   RELAYS,
@@ -87,6 +90,14 @@ export async function listIfAllowed<T extends KubeObject>(
   return list === 'forbidden' ? undefined : list
 }
 
+/** @throws if the namespace's objects show an unfinished restore */
+export function requireNoRestore(namespace: string, objects: readonly KubeObject[]): void {
+  if (objects.some((object) => idOf(object) === `ConfigMap/${JOURNAL}`))
+    throw new Error(
+      `a restore is unfinished. Repeat it, or give it up with: kubectl delete configmap ${JOURNAL} -n ${namespace}`,
+    )
+}
+
 /** @throws if no backup holds this kind */
 export function typeOf({ kind }: KubeObject): ResourceType<Saved> {
   const type = KINDS.find((one) => one.kind === kind)
@@ -110,6 +121,20 @@ export function gamesIn(objects: readonly KubeObject[]): Game[] {
     ({ spec: { ...NESTRI_GAME_DEFAULT_SPEC, home: { ...NESTRI_GAME_DEFAULT_SPEC.home, ...home }, room } }) as Game
   const games = ofType(GAMES, objects).filter(({ spec }) => spec.home.of === 'person')
   return [...ofType(COLLECTIONS, objects).map(gameOf), ...games]
+}
+
+/** The chart's CronJobs for backups. */
+export function backupJobsIn(objects: readonly KubeObject[]): CronJob[] {
+  return ofType(CRON_JOBS, objects).filter(
+    ({ metadata }) => metadata.labels?.['app.kubernetes.io/name'] === BACKUP_JOB_NAME,
+  )
+}
+
+/** The names of the claims to which scheduled backups write. */
+export function backupClaimsIn(objects: readonly KubeObject[]): string[] {
+  const claimsOf = ({ spec }: CronJob): string[] =>
+    (spec?.jobTemplate.spec?.template.spec?.volumes ?? []).flatMap((one) => one.persistentVolumeClaim?.claimName ?? [])
+  return backupJobsIn(objects).flatMap(claimsOf)
 }
 
 export function isNestriKind({ apiVersion }: KubeObject): boolean {

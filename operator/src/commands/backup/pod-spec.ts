@@ -3,12 +3,13 @@
 
 import { operatorEnv } from '@nestri/protocol'
 import { sessionSpec } from '@nestri/room'
+import type { PodMaker } from '../../api/backup.ts'
 import { HOME_LABEL, MANAGED_BY } from '../../api/labels.ts'
 import { podMetadata } from '../../api/pod-parts.ts'
 import { ROOMS } from '../../api/room.ts'
 import { helperPodSpec, SHELL_RESOURCES } from '../../helper-pods/helper-pod.ts'
 import { volumePlacement } from '../../helper-pods/placement.ts'
-import type { Deployment, LimitRange, Node, PersistentVolumeClaim } from '../../kube/objects.ts'
+import type { LimitRange, Node, PersistentVolumeClaim } from '../../kube/objects.ts'
 import { homeRoom } from '../../library/home-room.ts'
 import { savesClaim } from '../../room/children/references.ts'
 import { DEFAULT_ROOM_CONFIG } from '../../room/state/config.ts'
@@ -35,14 +36,9 @@ export interface PodContext {
   homeCounts?: HomeCounts | undefined
 }
 
-/** How the chart's Deployment of operator or portal runs their image. Without one, the defaults and no image. */
-export function settingsOf(deployment: Deployment | undefined): PodSettings {
-  const {
-    containers = [],
-    imagePullSecrets = [],
-    nodeSelector,
-    securityContext,
-  } = deployment?.spec?.template.spec ?? {}
+/** How the chart's Deployment of operator or portal, or its backup job, runs their image. Without one, the defaults and no image. */
+export function settingsOf(workload: PodMaker | undefined): PodSettings {
+  const { containers = [], imagePullSecrets = [], nodeSelector, securityContext } = workload?.spec?.template.spec ?? {}
   const { image = '', imagePullPolicy = 'IfNotPresent', env = [] } = { ...containers[0] }
   const listIn = (variable: string): string[] => env.find(({ name }) => name === variable)?.value?.split(',') ?? []
   return {

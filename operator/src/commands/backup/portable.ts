@@ -7,7 +7,7 @@ import { isOfOperator } from './kinds.ts'
 import type { Saved } from './kinds.ts'
 
 const ASSIGNED_ANNOTATION =
-  /^(pv\.kubernetes\.io\/b|volume\.(beta\.)?kubernetes\.io\/|deployment\.kubernetes\.io\/|nestri\.io\/(portal-writer|home-))/
+  /^(pv\.kubernetes\.io\/b|volume\.(beta\.)?kubernetes\.io\/|deployment\.kubernetes\.io\/|nestri\.io\/(portal-writer|home-|backup-(record|holder)))/
 const ASSIGNED_FIELDS: Record<string, string[]> = {
   Service: ['clusterIP', 'clusterIPs', 'ipFamilies', 'healthCheckNodePort'],
   PersistentVolume: ['claimRef'],
@@ -38,6 +38,11 @@ export function portable(object: Saved): Saved {
     }),
     ...(hasSessions && { data: { [PORTAL_FILES.sessions]: NO_SESSIONS } }),
   }
+}
+
+/** A namespace's annotations as a backup holds them. OpenShift must never give two namespaces the same user ids. */
+export function portableAnnotations(annotations: Record<string, string>): Record<string, string> {
+  return without(annotations, (key) => key.startsWith('openshift.io/sa.scc.'))
 }
 
 function without<T>(fields: Record<string, T>, isDropped: (key: string, value: T) => boolean): Record<string, T> {

@@ -9,7 +9,17 @@ import { RELAYS } from '../../api/relay.ts'
 import { ROOMS } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import type { PersistentVolumeClaim, Service } from '../../kube/objects.ts'
-import { CLAIMS, idOf, isNestriKind, isOfChart, isOfOperator, ofType, releaseOf, VOLUMES } from './kinds.ts'
+import {
+  backupClaimsIn,
+  CLAIMS,
+  idOf,
+  isNestriKind,
+  isOfChart,
+  isOfOperator,
+  ofType,
+  releaseOf,
+  VOLUMES,
+} from './kinds.ts'
 import type { Saved } from './kinds.ts'
 
 /** The fields that name an object, by its kind. The name is the field's value, or its `name`. */
@@ -17,7 +27,7 @@ const REFERENCES = Object.entries({
   Secret: /secret(s|name|ref|keyref)?$/i,
   ConfigMap: /^configMap(Key)?(Ref)?$/,
   ServiceAccount: /^serviceAccountName$/,
-  PersistentVolumeClaim: /^existingClaim$/,
+  PersistentVolumeClaim: /^(existingClaim|claimName)$/,
   PersistentVolume: /^volumeName$/,
   ResourceClaimTemplate: /^resourceClaimTemplateName$/,
   Issuer: /^(issuerRef|cert-manager\.io\/issuer)$/,
@@ -59,6 +69,8 @@ export function savesClaims(objects: readonly Saved[]): PersistentVolumeClaim[] 
     ...ofType(GAMES, objects).map(({ spec }) => spec.room as Partial<Room['spec']>),
   ]
   const existing = new Set(specs.map(({ storage }) => storage?.saves?.existingClaim))
+  // The operator refuses such a room, and each backup would hold all earlier ones.
+  for (const name of backupClaimsIn(objects)) existing.delete(name)
   return ofType(CLAIMS, objects).filter(
     (claim) => (isOfOperator(claim) && holdsState(claim)) || existing.has(claim.metadata.name),
   )

@@ -130,6 +130,12 @@ export async function freeBytes(shell: Shell): Promise<number> {
   return Number(/\d+/.exec(await runScript(shell, script))?.[0])
 }
 
+/** How full the volume's file system is, from 0 to 1. Undefined if it reports no size, as some network ones do. */
+export async function usedRatio(shell: Shell): Promise<number | undefined> {
+  const [used = 0, free = 0] = (await runScript(shell, 'df --output=used,avail .')).match(/\d+/g)?.map(Number) ?? []
+  return used + free > 0 ? used / (used + free) : undefined
+}
+
 /** Unpacks members beside the volume's files, which stay as they are. */
 export async function stageFiles(shell: Shell, members: AsyncIterable<Buffer>): Promise<void> {
   using tar = await shell(UNPACK)

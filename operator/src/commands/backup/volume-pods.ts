@@ -3,6 +3,7 @@
 
 import { pause, waitFor } from '@nestri/runtime'
 import { limitRangesOf } from '../../helper-pods/resources.ts'
+import { isApiError } from '../../kube/errors.ts'
 import { keyOf, resources, resourceType } from '../../kube/objects.ts'
 import type { KubeObject, PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
 import { podWarning } from '../../kube/pod-events.ts'
@@ -11,11 +12,13 @@ import { countHomes } from '../../room/observe/count-homes.ts'
 import { VolumeTerms } from '../../room/observe/volume-terms.ts'
 import { isTerminal } from '../../room/state/observed.ts'
 import type { Connection } from '../connect.ts'
+import { ifAllowed } from '../if-allowed.ts'
 import type { PodSettings } from './format.ts'
-import { listIfAllowed, ofType } from './kinds.ts'
+import { backupJobsIn, listIfAllowed, ofType, VOLUMES } from './kinds.ts'
 import type { Saved } from './kinds.ts'
 import { CONTAINER, HEARTBEAT, MOUNT_PATH, NAME_LABEL, renderVolumePod, settingsOf } from './pod-spec.ts'
 import type { PodContext } from './pod-spec.ts'
+import { whyUnreachable } from './reachable.ts'
 import { say } from './report.ts'
 import { runScript } from './volume-files.ts'
 import type { Shell } from './volume-files.ts'
@@ -23,6 +26,8 @@ import type { Shell } from './volume-files.ts'
 /** Enough for a cloud to make a disk, and for a node to pull the image. */
 const START_WITHIN_MS = 5 * 60_000
 const EXPLAIN_EVERY_MS = 10_000
+/** A deleted pod counts towards a quota until its node has stopped it. */
+const QUOTA_WITHIN_MS = 20_000
 const POLL_MS = 300
 const HEARTBEATS_PER_PERIOD = 4
 const REVIEWS = resourceType<KubeObject & { status: { allowed: boolean } }>(
@@ -49,13 +54,16 @@ export async function findPodSettings(
   const deployment =
     ofType(resources.deployments, live).find(({ metadata }) =>
       /^nestri-(operator|portal)$/.test(metadata.labels?.[NAME_LABEL] ?? ''),
-    ) ?? (await listIfAllowed(connection, resources.deployments, `${NAME_LABEL}=nestri-operator`))?.[0]
+    ) ??
+    backupJobsIn(live)[0]?.spec?.jobTemplate ??
+    (await listIfAllowed(connection, resources.deployments, `${NAME_LABEL}=nestri-operator`))?.[0]
   return { ...settingsOf(deployment), ...(deployment === undefined && recorded), ...(image && { homeJobImage: image }) }
 }
 
 export class VolumePods {
   readonly #connection: Connection
   readonly #context: PodContext
+  #nodesListedMs = -Infinity
 
   constructor(connection: Connection, context: Omit<PodContext, 'namespace' | 'nodes' | 'limitRanges'>) {
     this.#connection = connection
@@ -64,9 +72,10 @@ export class VolumePods {
 
   /**
    * Call it once before `open`. It removes the pods that an interrupted command has left.
+   * @param only the one claim that will be opened. The pods of others are left alone
    * @throws if no volume could be opened
    */
-  async prepare(): Promise<void> {
+  async prepare(only?: string): Promise<void> {
     const { kube, namespace, signal } = this.#connection
     const { job, settings } = this.#context
     if (settings.homeJobImage === '')
@@ -81,12 +90,14 @@ export class VolumePods {
       if (!(await kube.client.create(REVIEWS, review, signal)).status.allowed)
         throw new Error(`you may not ${verb} pods${subresource && `/${subresource}`} in namespace ${namespace}`)
     }
-    this.#context.nodes = (await listIfAllowed(this.#connection, resources.nodes)) ?? []
+    await this.#refreshNodes()
     this.#context.limitRanges = await limitRangesOf(kube.client, namespace, signal)
     const areGone = async (): Promise<boolean> => {
       const pods = await kube.client.list(resources.pods, { namespace, labelSelector: `${NAME_LABEL}=${job}`, signal })
       // Two backups can run at once, but an earlier restore must not write any more.
-      const left = pods.filter((pod) => job === 'nestri-restore' || isTerminal(pod))
+      const left = pods.filter(
+        (pod) => isTerminal(pod) || (job === 'nestri-restore' && (only === undefined || mounts(pod, only))),
+      )
       for (const pod of left) await kube.client.delete(resources.pods, keyOf(pod), { signal })
       return left.every(isTerminal)
     }
@@ -108,7 +119,7 @@ export class VolumePods {
     const { kube, namespace, signal } = this.#connection
     const labelSelector = `${NAME_LABEL}!=${this.#context.job}`
     return (await kube.client.list(resources.pods, { namespace, labelSelector, signal })).filter(
-      (pod) => !isTerminal(pod) && pod.spec?.volumes?.some((one) => one.persistentVolumeClaim?.claimName === name),
+      (pod) => !isTerminal(pod) && mounts(pod, name),
     )
   }
 
@@ -117,10 +128,11 @@ export class VolumePods {
     const { kube, access, signal } = this.#connection
     await using stack = new AsyncDisposableStack()
     if (!claim.spec?.volumeName) this.#context.homeCounts = await this.#countHomes(claim)
-    const pod = await kube.client.create(resources.pods, this.render(claim, nodeName), signal)
+    await this.#requireLiveNode(claim, nodeName)
+    const pod = await this.#create(this.render(claim, nodeName))
     // If this fails, the pod ends by itself.
     stack.defer(async () => await kube.client.delete(resources.pods, keyOf(pod)).catch(() => undefined))
-    await this.#untilRunning(pod, claim.metadata.name)
+    await this.#untilRunning(pod, claim)
     const target = { ...keyOf(pod), container: CONTAINER }
     const shell: Shell = async (script, ...args) =>
       await execInPod(
@@ -136,6 +148,33 @@ export class VolumePods {
     return { shell, [Symbol.asyncDispose]: async () => await opened.disposeAsync() }
   }
 
+  async #refreshNodes(): Promise<void> {
+    if (performance.now() - this.#nodesListedMs < EXPLAIN_EVERY_MS) return
+    this.#context.nodes = (await listIfAllowed(this.#connection, resources.nodes)) ?? []
+    this.#nodesListedMs = performance.now()
+  }
+
+  async #requireLiveNode({ spec }: PersistentVolumeClaim, nodeName: string | undefined): Promise<void> {
+    const { kube, signal } = this.#connection
+    if (!spec?.volumeName) return
+    await this.#refreshNodes()
+    const volume = await ifAllowed(kube.client.get(VOLUMES, { namespace: '', name: spec.volumeName }, signal))
+    const why = whyUnreachable(this.#context.nodes, volume === 'forbidden' ? undefined : volume, nodeName)
+    if (why !== undefined) throw new Error(why)
+  }
+
+  async #create(pod: Saved): Promise<Pod> {
+    const { kube, signal } = this.#connection
+    for (const startMs = performance.now(); ; await pause(1_000, signal)) {
+      try {
+        return await kube.client.create(resources.pods, pod, signal)
+      } catch (error) {
+        const isOverQuota = isApiError(error, 'Forbidden') && error.message.includes('exceeded quota')
+        if (!isOverQuota || performance.now() - startMs > QUOTA_WITHIN_MS) throw error
+      }
+    }
+  }
+
   /** With the homes that this restore has placed so far. */
   async #countHomes({ spec }: PersistentVolumeClaim): Promise<PodContext['homeCounts']> {
     const { kube, namespace, signal } = this.#connection
@@ -147,7 +186,8 @@ export class VolumePods {
     )
   }
 
-  async #untilRunning(created: Pod, claim: string): Promise<void> {
+  async #untilRunning(created: Pod, claim: PersistentVolumeClaim): Promise<void> {
+    const { name } = claim.metadata
     const { kube, signal } = this.#connection
     const startMs = performance.now()
     let [cause, explainedMs] = ['', startMs]
@@ -158,12 +198,18 @@ export class VolumePods {
       if (pod.status?.phase === 'Running') return
       if (performance.now() - explainedMs > EXPLAIN_EVERY_MS) {
         explainedMs = performance.now()
+        // Kubernetes needs up to a minute to notice that a node has died.
+        await this.#requireLiveNode(claim, pod.spec?.nodeName)
         const { message = cause } = (await podWarning(kube.client, pod, signal)) ?? {}
-        if (message !== cause) say(`${claim}: waiting: ${message}`)
+        if (message !== cause) say(`${name}: waiting: ${message}`)
         cause = message
       }
       await pause(POLL_MS, signal)
     }
-    throw new Error(`its pod has not started: ${cause || `see kubectl describe pvc ${claim}`}`)
+    throw new Error(`its pod has not started: ${cause || `see kubectl describe pvc ${name}`}`)
   }
+}
+
+function mounts({ spec }: Pod, claim: string): boolean {
+  return spec?.volumes?.some((one) => one.persistentVolumeClaim?.claimName === claim) ?? false
 }

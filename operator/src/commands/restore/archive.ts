@@ -66,8 +66,11 @@ export class Archive implements AsyncDisposable {
     this.#signal = signal
   }
 
-  /** @throws with the reason if the file is damaged, newer or no backup */
-  static async check(file: FileHandle, signal: AbortSignal): Promise<Archive> {
+  /**
+   * @param only limits `losses` and `unread` to this one of `volumes`
+   * @throws with the reason if the file is damaged, newer or no backup
+   */
+  static async check(file: FileHandle, signal: AbortSignal, only?: string): Promise<Archive> {
     const { buffer: start } = await file.read(Buffer.alloc(1), 0, 1, 0)
     if (start.toString() === '{')
       throw new Error('it is not a .tar.gz. For a file of backup.sh, use examples/restore.sh')
@@ -81,8 +84,14 @@ export class Archive implements AsyncDisposable {
     }
     archive.isCluster = inventory.isCluster
     archive.cut = [...inventory.cut.keys()]
-    archive.losses = lossWarnings(inventory)
-    archive.unread = unreadWarnings(inventory)
+    const isWanted = (part: string): boolean => only === undefined || volumeOf(part) === only
+    const wanted = <T>(byPart: Map<string, T>): Map<string, T> =>
+      new Map([...byPart].filter(([part]) => isWanted(part)))
+    archive.losses = lossWarnings({
+      cut: wanted(inventory.cut),
+      tooDeep: new Set([...inventory.tooDeep].filter(isWanted)),
+    })
+    archive.unread = unreadWarnings({ unreadFiles: wanted(inventory.unreadFiles) })
     for (const part of archive.cut) archive.#parts.delete(part)
     archive.digest = hash.digest('hex')
     return archive

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Works out a whole restore from the backup and the cluster. It only reads.
 
+import { BACKUP_JOB_NAME } from '../../api/backup.ts'
 import { resourceType } from '../../kube/objects.ts'
 import type { KubeObject } from '../../kube/objects.ts'
 import { peopleIn } from '../backup/accounts.ts'
@@ -64,10 +65,7 @@ export async function prepare(connection: Connection, archive: Archive, choices:
   const backup = contentsOf(archive, namespace, live)
   const { manifest } = backup
   const people = backup.objects.flatMap(peopleIn)
-  if (manifest.namespace !== namespace && !choices.isNamespaceGiven)
-    throw new Error(
-      `it is of namespace ${manifest.namespace}, but the context has ${namespace}; choose with --namespace`,
-    )
+  requireChosenNamespace(backup, namespace, choices)
   const journal = new Journal(connection, archive.digest, live)
   dropUnavailable(backup, listing)
   await dropChartUnlessLost(
@@ -75,7 +73,7 @@ export async function prepare(connection: Connection, archive: Archive, choices:
     backup,
     !journal.hasBegunChart && live.some((one) => isOfChart(one) && isOfInstallation(one)),
   )
-  const [classes, sizes] = [await listIfAllowed(connection, CLASSES), archive.volumes]
+  const [classes, sizes] = [await storageClassesOf(connection), archive.volumes]
   const storage = planStorage(backup, { namespace, live, classes, sizes, storageClass: choices.storageClass })
   const steps = [...storage.steps, ...planObjects(backup.objects, live)]
   const fillings = storage.fillings.filter(({ claim }) => !journal.isFilled(claim))
@@ -98,6 +96,19 @@ export async function prepare(connection: Connection, archive: Archive, choices:
   return { manifest, hasNamespace: place !== undefined, steps, fillings, journal, settings, pods, lines, warnings }
 }
 
+/** @throws if only the context leads to another namespace than the backup's */
+export function requireChosenNamespace({ manifest }: Backup, namespace: string, { isNamespaceGiven }: Choices): void {
+  if (manifest.namespace !== namespace && !isNamespaceGiven)
+    throw new Error(
+      `it is of namespace ${manifest.namespace}, but the context has ${namespace}; choose with --namespace`,
+    )
+}
+
+/** Undefined if the user may not list them. */
+export async function storageClassesOf(connection: Connection): Promise<KubeObject[] | undefined> {
+  return await listIfAllowed(connection, CLASSES)
+}
+
 function dropUnavailable(backup: Backup, { unserved, forbidden }: Listing): void {
   const isAvailable = ({ kind }: Saved): boolean => !unserved.includes(kind) && !forbidden.includes(kind)
   const dropped = backup.objects.filter((object) => !isAvailable(object))
@@ -117,7 +128,7 @@ async function dropChartUnlessLost(connection: Connection, backup: Backup, isIns
     const accountsOf = (all: readonly Binding[]): string[] =>
       all.flatMap(({ subjects = [] }) => subjects.map(({ namespace, name }) => `${namespace}/${name}`))
     const accounts = accountsOf(backup.objects)
-    const bindings = await listIfAllowed(connection, BINDINGS, `${NAME_LABEL}=nestri-operator`)
+    const bindings = await listIfAllowed(connection, BINDINGS, `${NAME_LABEL} in (nestri-operator,${BACKUP_JOB_NAME})`)
     const hasRights =
       bindings === undefined || accountsOf(bindings).some((one) => accounts.length === 0 || accounts.includes(one))
     if (hasRights && backup.manifest.namespace === connection.namespace) return

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides what a restore does with claims. Saved games get a new volume unless they have one; a games volume is bound
-// to its old files again. Pure.
+// Decides what a restore does with claims. Saved games get a new volume unless they have one; a games volume, or that of
+// scheduled backups, is bound to its old files again. Pure.
 
 import type { KubeObject, PersistentVolume, PersistentVolumeClaim } from '../../kube/objects.ts'
 import { quantityValue } from '../../kube/quantity.ts'
 import { partOf } from '../backup/format.ts'
-import { CLAIMS, ofType, VOLUMES } from '../backup/kinds.ts'
+import { backupClaimsIn, CLAIMS, ofType, VOLUMES } from '../backup/kinds.ts'
 import type { Saved } from '../backup/kinds.ts'
 import { savesClaims } from '../backup/select.ts'
 import type { Backup } from './contents.ts'
@@ -136,7 +136,10 @@ function planGamesClaim(
     // Without a class, the claim can only wait for its own volume.
     const object = claim.spec?.storageClassName === '' ? claim : unbound(claim, 0, { storageClass: undefined })
     plan.steps.push({ action: 'create', object })
-    plan.warnings.push(`The backup has no volume for the claim ${name}. Bind it to your games, or copy them to it.`)
+    const advice = backupClaimsIn(objects).includes(name)
+      ? 'It starts without the earlier backups.'
+      : 'Bind it to your games, or copy them to it.'
+    plan.warnings.push(`The backup has no volume for the claim ${name}. ${advice}`)
     return
   }
   const holder = live?.spec?.claimRef ?? { namespace, name }

@@ -15,6 +15,7 @@ export interface Check extends Partial<Named> {
     | 'rooms'
     | 'homes'
     | 'volumes'
+    | 'backup'
     | 'sandbox'
   /** Only a fault changes the exit status. */
   level: 'ok' | 'warning' | 'fault'

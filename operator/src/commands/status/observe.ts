@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads what the status of a namespace is made of. It writes nothing, and needs only the right to list Nestri's kinds.
 
+import { BACKUP_SELECTOR, CRON_JOBS } from '../../api/backup.ts'
 import { COLLECTIONS } from '../../api/collection.ts'
 import type { Collection } from '../../api/collection.ts'
 import { GAMES } from '../../api/game.ts'
@@ -15,6 +16,7 @@ import { libraryUrl } from '../../portal/host-link.ts'
 import { JOURNAL } from '../backup/kinds.ts'
 import type { Connection } from '../connect.ts'
 import { ifAllowed } from '../if-allowed.ts'
+import { backupChecks } from './backups.ts'
 import type { Check } from './check.ts'
 import { checkHttps } from './https.ts'
 import { checkOperator, checkPortal } from './leaders.ts'
@@ -38,6 +40,8 @@ export interface ObservedNamespace {
   /** Whether a restore runs, or was interrupted. */
   isRestoring?: boolean
   storage?: ObservedStorage
+  /** About scheduled backups, if the namespace has them. */
+  backups?: Check[]
 }
 
 /** Kinds that the cluster does not know, as under an older chart, count as empty. */
@@ -47,7 +51,7 @@ export async function observeNamespace(connection: Connection): Promise<Observed
   const list = async <T extends KubeObject>(type: ResourceType<T>): Promise<T[]> =>
     served.includes(type.plural) ? await kube.client.list(type, { namespace, signal }) : []
   const found = await list(RELAYS)
-  const [operator, relays, rooms, games, collections, journal, storage] = await Promise.all([
+  const [operator, relays, rooms, games, collections, journal, storage, cronJobs] = await Promise.all([
     checkOperator(connection),
     Promise.all(found.map(async (relay) => await observeRelay(relay, connection))),
     list(ROOMS),
@@ -55,9 +59,22 @@ export async function observeNamespace(connection: Connection): Promise<Observed
     list(COLLECTIONS),
     ifAllowed(kube.client.get(resources.configMaps, { namespace, name: JOURNAL }, signal)),
     observeStorage(connection),
+    ifAllowed(kube.client.list(CRON_JOBS, { namespace, labelSelector: BACKUP_SELECTOR, signal })),
   ])
   const isRestoring = journal !== undefined && journal !== 'forbidden'
-  return { server: access.server, namespace, operator, relays, rooms, games, collections, isRestoring, storage }
+  const backups = cronJobs === 'forbidden' ? [] : cronJobs.flatMap((job) => backupChecks(job, Date.now()))
+  return {
+    server: access.server,
+    namespace,
+    operator,
+    relays,
+    rooms,
+    games,
+    collections,
+    isRestoring,
+    storage,
+    backups,
+  }
 }
 
 async function observeStorage({ kube: { client }, namespace, signal }: Connection): Promise<ObservedStorage> {

@@ -66,6 +66,7 @@ export function reportOf(observed: ObservedNamespace): Report {
           relays.map(({ relay }) => relay),
         )
       : []),
+    ...(observed.backups ?? []),
     ...sandboxChecks([...games, ...rooms.filter((room) => gameOf(room, games) === undefined)]),
   ]
   const isEmpty = !isRestoring && [relays, rooms, games, collections].every((objects) => objects.length === 0)

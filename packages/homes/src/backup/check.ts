@@ -56,7 +56,7 @@ function checkDocuments({ documents, parts, isCluster }: Inventory, { checkAccou
   }
 }
 
-function describe({ isCluster, isCounted, parts, cut }: Inventory): string[] {
+function describe({ isCluster, isCounted, parts, cut, inUse }: Inventory): string[] {
   const method = isCounted
     ? 'Each home was compared with the count of its source.'
     : 'It is from version 0.2.0 or earlier and has no counts, so only its structure was checked.'
@@ -66,5 +66,6 @@ function describe({ isCluster, isCounted, parts, cut }: Inventory): string[] {
       ([part, { members, bytes }]) =>
         `${shownPath(part)}: ${formatBytes(Number(bytes))}, files and folders: ${members}`,
     )
-  return [`It is the backup of ${isCluster ? 'a cluster' : 'one machine'}. ${method}`, ...rows]
+  const used = inUse.map((claim) => `${claim} was in use during the backup, and may lack its newest saves.`)
+  return [`It is the backup of ${isCluster ? 'a cluster' : 'one machine'}. ${method}`, ...rows, ...used]
 }

@@ -50,9 +50,14 @@ export function parseCount(comment: string): { part: string; count: Count } | un
   return { part, count: { members: Number(members), bytes: BigInt(bytes) } }
 }
 
+/** Whether a message of tar says that something is missing. Any other says that a file changed while it was read. */
+export function isReadFailure(message: string): boolean {
+  return CANNOT_READ.test(message)
+}
+
 /** The header that records how many of tar's messages about a part say that something is missing. Empty if none does. */
 export function unreadHeader(part: string, messages: readonly string[]): Buffer {
-  const unread = messages.filter((message) => CANNOT_READ.test(message)).length
+  const unread = messages.filter(isReadFailure).length
   return unread === 0 ? Buffer.alloc(0) : globalHeader({ comment: `${UNREAD_COMMENT} ${unread} ${part}` })
 }
 

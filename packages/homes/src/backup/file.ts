@@ -35,12 +35,17 @@ export interface BackupWriter {
   admit?: (disk: string) => Promise<void>
   /** Writes the whole .tar.gz, and ends `output`. `disks` is empty for a pipe. */
   write: (output: Writable, disks: string[]) => Promise<{ warnings: string[] }>
+  /** Gets what the check of a file has found, once the file has been read back. */
+  onChecked?: (checked: Checked) => void
 }
 
-interface Written {
-  warnings: string[]
+export interface Checked {
   files: HomeFiles
-  unreadFiles: Inventory['unreadFiles']
+  inventory: Inventory
+}
+
+interface Written extends Checked {
+  warnings: string[]
   /** The CRC-32 of the bytes that passed the check. */
   checksum: number
 }
@@ -52,7 +57,7 @@ interface Written {
  */
 export async function storeBackup(
   target: string,
-  { admit, write }: BackupWriter,
+  { admit, write, onChecked }: BackupWriter,
   signal: AbortSignal,
 ): Promise<string[]> {
   if (target === '-') {
@@ -72,6 +77,7 @@ export async function storeBackup(
     const written = await writeChecked(write, output, [dirname(file)])
     if ((await checksumOf(draft, signal)) !== written.checksum)
       throw new Error(`the disk of ${dirname(file)} returns other bytes than were written to it`)
+    onChecked?.(written)
     const kept = await keepIfNeeded(file, written, signal)
     await rename(draft, file)
     await syncFolder(dirname(file))
@@ -110,8 +116,7 @@ async function writeChecked(write: BackupWriter['write'], output: Writable, disk
     pipeline(toStore, output).catch(stop),
   ])
   if (errors.length > 0 || written === undefined || inventory === undefined) throw errors[0]
-  const { unreadFiles } = inventory
-  return { warnings: [...lossWarnings(inventory), ...written.warnings], files, unreadFiles, checksum }
+  return { warnings: [...lossWarnings(inventory), ...written.warnings], files, inventory, checksum }
 }
 
 async function checksumOf(file: string, signal: AbortSignal): Promise<number> {
@@ -126,7 +131,7 @@ async function checksumOf(file: string, signal: AbortSignal): Promise<number> {
 }
 
 /** Homes go missing when their disk is not mounted, and a nightly backup would then replace their last copy. */
-async function keepIfNeeded(file: string, { files, unreadFiles }: Written, signal: AbortSignal): Promise<string[]> {
+async function keepIfNeeded(file: string, { files, inventory }: Written, signal: AbortSignal): Promise<string[]> {
   // Scripts make an empty file with mktemp.
   if (!existsSync(file) || (await stat(file)).size === 0) return []
   const kept = join(dirname(file), `kept-${new Date().toISOString().replaceAll(':', '')}-${basename(file)}`)
@@ -136,7 +141,7 @@ async function keepIfNeeded(file: string, { files, unreadFiles }: Written, signa
     const chunks = createReadStream(file, { highWaterMark: CHUNK_BYTES, signal })
     const before = await inspectBackup(chunks, { visit: (member) => earlier.add(member) })
     // A file that stays unreadable must not add a kept backup every night.
-    const unreadable = [...unreadFiles].flatMap(([part, unread]) =>
+    const unreadable = [...inventory.unreadFiles].flatMap(([part, unread]) =>
       before.parts.has(part) && unread > (before.unreadFiles.get(part) ?? 0) ? shownPart(part) : [],
     )
     for (const [state, parts] of Object.entries({ ...earlier.lostIn(files), 'partly unreadable': unreadable }))
@@ -155,7 +160,7 @@ async function keepIfNeeded(file: string, { files, unreadFiles }: Written, signa
 }
 
 /** Without it, a power cut can undo the renames after the command has reported success. */
-async function syncFolder(path: string): Promise<void> {
+export async function syncFolder(path: string): Promise<void> {
   try {
     await using folder = await open(path)
     await folder.sync()

@@ -24,10 +24,11 @@ const DOCUMENT = /^(backup\.json|objects\/.*\.json|library\/people\.json|moonlig
 export const PATH_MAX_BYTES = 4096
 const LEADS_OUT = /^\/|(^|\/)\.\.(\/|$)/
 
+const names = v.array(v.string())
 const manifestSchema = v.pipe(
   v.string(),
   v.parseJson(),
-  v.object({ unread: v.array(v.string()), parts: v.optional(v.array(v.string()), []) }),
+  v.object({ unread: names, inUse: v.optional(names, []), parts: v.optional(names, []) }),
 )
 
 export interface Inventory extends BackupHeader {
@@ -41,6 +42,8 @@ export interface Inventory extends BackupHeader {
   unreadFiles: Map<string, number>
   /** The claims that the backup could not read. */
   unread: string[]
+  /** The claims that a game had open during the backup. */
+  inUse: string[]
   /** Objects, accounts and keys, by their paths. Undefined for one that is a link, or too large. */
   documents: Map<string, Buffer | undefined>
 }
@@ -74,6 +77,7 @@ export async function inspectBackup(chunks: AsyncIterable<Buffer>, options: Insp
     tooDeep: new Set(),
     unreadFiles: new Map(),
     unread: [],
+    inUse: [],
     documents: new Map(),
   }
   const counted: Counts = new Map()
@@ -134,10 +138,11 @@ function readManifest(inventory: Inventory): void {
   const missing = manifest.output.parts.filter((part) => !inventory.parts.has(part))
   if (missing.length > 0) throw damaged(`it lacks ${missing.join(', ')}`)
   inventory.unread = manifest.output.unread
+  inventory.inUse = manifest.output.inUse
 }
 
 /** A warning for each home that cannot be restored whole. */
-export function lossWarnings({ cut, tooDeep }: Inventory): string[] {
+export function lossWarnings({ cut, tooDeep }: Pick<Inventory, 'cut' | 'tooDeep'>): string[] {
   return [
     ...[...cut].map(
       ([part, path]) =>
@@ -150,7 +155,7 @@ export function lossWarnings({ cut, tooDeep }: Inventory): string[] {
 }
 
 /** A warning for each home that had unreadable files. They leave a restore's exit status as it was in 0.2.0. */
-export function unreadWarnings({ unreadFiles }: Inventory): string[] {
+export function unreadWarnings({ unreadFiles }: Pick<Inventory, 'unreadFiles'>): string[] {
   return [...unreadFiles].map(
     ([part, unread]) =>
       `${shownPart(part)} is incomplete. Files and folders that the backup could not read: ${unread}.`,

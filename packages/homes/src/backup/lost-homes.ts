@@ -10,6 +10,8 @@ import type { Member } from './members.ts'
 const OUR_OWN = '/.nestri-'
 /** A fingerprint has 32 bits for the path and 21 for time and length, so that it is exact as a number. */
 const VERSIONS = 2 ** 21
+/** If one file in twenty is unchanged, a sample misses all of those twice in a million times. */
+const SAMPLE_FILES = 256
 
 /** A fingerprint of each file in the homes of one backup. It takes 8 bytes for a file. */
 export class HomeFiles {
@@ -21,6 +23,16 @@ export class HomeFiles {
     if (path === part && type === 'Directory') this.#byPart.set(part, [])
     if (type === 'Directory' || path.startsWith(OUR_OWN, part.length)) return
     this.#byPart.get(part)?.push(crc32(path) * VERSIONS + (crc32(`${mtime} ${lengthBytes}`) % VERSIONS))
+  }
+
+  /** Fingerprints of some of a part's files, chosen by the hash of their paths. They are small enough to be stored. */
+  sampleOf(part: string): number[] {
+    return (this.#byPart.get(part) ?? []).toSorted((a, b) => a - b).slice(0, SAMPLE_FILES)
+  }
+
+  /** Whether a part has been emptied since an earlier backup gave this sample of it. */
+  isEmptiedSince(part: string, sample: readonly number[]): boolean {
+    return isEmptied(sample, this.#byPart.get(part) ?? [])
   }
 
   /** The parts of this backup that `later` lacks, and those that it has without their files. */

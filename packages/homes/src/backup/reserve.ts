@@ -23,14 +23,13 @@ export class Reserve {
     return spareBytes(path, this.#freeDisk) - IN_FLIGHT_BYTES
   }
 
-  /** @throws if `bytes` more do not fit on the disk of `path` */
+  /** @throws ENOSPC if `bytes` more do not fit on the disk of `path` */
   require(path: string, bytes = 0): void {
     const spare = this.spareBytes(path)
     if (bytes <= spare) return
     const sizes = bytes > 0 ? ` (${formatBytes(bytes)} of data, ${formatBytes(Math.max(0, spare))} available)` : ''
-    throw new Error(
-      `the disk of ${path} has no space for it${sizes}. Some space stays free for games; --limit free-disk=SIZE changes how much`,
-    )
+    const message = `the disk of ${path} has no space for it${sizes}. Some space stays free for games; --limit free-disk=SIZE changes how much`
+    throw Object.assign(new Error(message), { code: 'ENOSPC' })
   }
 
   /** Passes a stream on, and fails before one of these disks reaches its reserve. */

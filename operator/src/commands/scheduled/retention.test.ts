@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { HomeFiles } from '@nestri/homes/backup'
+import type { Checked, Inventory, Member } from '@nestri/homes/backup'
+import fc from 'fast-check'
+import { nextBackup, olderBackups } from './retention.ts'
+import type { Backup } from './retention.ts'
+
+const HOMES = ['ada', 'bob', 'cy']
+/** What a backup finds of a home. `emptied` loses all files first, and `replayed` has new ones under the old names. */
+const EVENTS = ['whole', 'inUse', 'unreadable', 'missing', 'emptied', 'replayed'] as const
+type Event = (typeof EVENTS)[number]
+
+/** The truth about one night, of which retention sees only the files. */
+interface Night extends Backup {
+  homes: Map<string, { life: number; isWhole: boolean }>
+}
+
+class World {
+  backups: Night[] = []
+  readonly nights: Night[] = []
+  /** By home: how often it has lost its saves, and the time of each file. */
+  readonly #homes = new Map(HOMES.map((name) => [name, { life: 0, files: new Map<string, number>() }]))
+
+  night(events: readonly Event[], keep: number, fileCount = 3): void {
+    const now = this.nights.length
+    const inventory = {
+      parts: new Map(),
+      unreadFiles: new Map(),
+      tooDeep: new Set(),
+      inUse: [],
+    } as unknown as Inventory
+    const checked: Checked = { files: new HomeFiles(), inventory }
+    const homes: Night['homes'] = new Map()
+    for (const [at, [name, home]] of [...this.#homes].entries()) {
+      const event = events[at] ?? 'whole'
+      if (event === 'missing') continue
+      if (event === 'emptied') {
+        if (home.files.size > 0) home.life++
+        home.files.clear()
+      } else if (home.files.size === 0) for (let file = 0; file < fileCount; file++) home.files.set(`f${file}`, now)
+      else for (const file of event === 'replayed' ? home.files.keys() : ['f0']) home.files.set(file, now)
+      const part = `homes/${name}`
+      inventory.parts.set(part, { members: 1, bytes: 0n })
+      checked.files.add({ path: part, type: 'Directory' } as Member)
+      for (const [file, mtime] of home.files)
+        checked.files.add({ path: `${part}/${file}`, type: 'File', mtime: `${mtime}`, lengthBytes: 1n } as Member)
+      if (event === 'inUse') inventory.inUse.push(`${name}-home`)
+      if (event === 'unreadable') inventory.unreadFiles.set(part, 1)
+      homes.set(name, { life: home.life, isWhole: event !== 'inUse' && event !== 'unreadable' })
+    }
+    const night = { ...nextBackup(this.backups, checked), homes }
+    this.nights.push(night)
+    this.backups.push(night)
+    const removed = olderBackups(this.backups, keep).filter(({ neededFor }) => neededFor.length === 0)
+    this.backups = this.backups.filter((one) => !removed.some(({ backup }) => backup === one))
+  }
+
+  /** The nights with the last copy, and the last whole copy, of each life of each home. */
+  get precious(): Set<Night> {
+    const last = new Map<string, Night>()
+    for (const night of this.nights)
+      for (const [name, { life, isWhole }] of night.homes) {
+        last.set(`${name} ${life} any`, night)
+        if (isWhole) last.set(`${name} ${life} whole`, night)
+      }
+    return new Set(last.values())
+  }
+}
+
+function left(nights: readonly Event[], keep: number, fileCount?: number): number[] {
+  const world = new World()
+  for (const event of nights) world.night([event], keep, fileCount)
+  return world.backups.map(({ number }) => number)
+}
+
+test("the newest backups and each home's last whole one stay, and few others", () => {
+  const event = fc.oneof(
+    { weight: 1, arbitrary: fc.constant<Event>('whole') },
+    { weight: 2, arbitrary: fc.constantFrom(...EVENTS) },
+  )
+  const night = fc.record({ events: fc.tuple(event, event, event), keep: fc.integer({ min: 1, max: 4 }) })
+  const property = fc.property(fc.array(night, { minLength: 5, maxLength: 30 }), (nights) => {
+    const world = new World()
+    for (const { events, keep } of nights) {
+      const newest = world.backups.slice(Math.max(0, world.backups.length - keep + 1))
+      world.night(events, keep)
+      const needed = new Set([...world.precious, ...newest, ...world.nights.slice(-1)])
+      for (const one of needed) assert.ok(world.backups.includes(one), `backup ${one.number} is gone`)
+      // Of a copy in use and one with an unreadable file, neither replaces the other.
+      const others = world.backups.filter((one) => !needed.has(one))
+      for (const { homes, number } of others)
+        assert.ok(
+          [...homes.values()].some(({ isWhole }) => !isWhole),
+          `backup ${number} stays`,
+        )
+    }
+  })
+  fc.assert(property, { seed: 79, numRuns: 500 })
+})
+
+test('a home that is always in use or partly unreadable keeps only its last whole backup', () => {
+  for (const event of ['inUse', 'unreadable', 'missing'] as const)
+    assert.deepEqual(left(['whole', 'whole', event, event, event, event], 2), [2, 5, 6], event)
+  assert.deepEqual(left(['inUse', 'inUse', 'inUse'], 1), [3])
+})
+
+test('a kept backup goes once the home is whole again', () => {
+  assert.deepEqual(left(['whole', 'missing', 'inUse', 'whole'], 1), [4])
+})
+
+test('the backup before a home was emptied stays, although new saves have the old names', () => {
+  for (const fileCount of [1, 5_000])
+    assert.deepEqual(left(['whole', 'whole', 'emptied', 'whole', 'whole', 'whole'], 2, fileCount), [2, 5, 6])
+})
