@@ -9,6 +9,15 @@ import { ALERTS, lagTableQuery, testRules } from '@nestri/cluster'
 const OPERATOR = 'namespace="nestri",job="operator",instance="o",pod="operator-0"'
 const RELAY = 'namespace="nestri",pod="relay-0"'
 
+/** What a kubelet says of a mounted claim of 100 bytes. */
+function volumeStats(namespace: string, claim: string, available: string): Record<string, string> {
+  const labels = `{namespace="${namespace}",persistentvolumeclaim="${claim}",node="gpu-1"}`
+  return {
+    [`kubelet_volume_stats_available_bytes${labels}`]: available,
+    [`kubelet_volume_stats_capacity_bytes${labels}`]: available.replaceAll(/\d+x/g, '100x'),
+  }
+}
+
 /** A cluster on which all is well, by series and its values, one a minute. */
 const WELL: Readonly<Record<string, string>> = {
   [`nestri_build_info{${OPERATOR}}`]: '1x60',
@@ -37,6 +46,16 @@ const WELL: Readonly<Record<string, string>> = {
   'nestri_portal_relays_connected{namespace="games"}': '1x60',
   'nestri_portal_storage_errors_total{namespace="games"}': '0x45 1x15',
   'nestri_portal_queue_length{namespace="games"}': '0x40 2x20',
+  [`nestri_collection_ready{${OPERATOR},collection="roms",reason="Listed"}`]: '1x44 stale',
+  [`nestri_collection_ready{${OPERATOR},collection="roms",reason="Scanning"}`]: '_x45 0x15',
+  [`nestri_fullest_home_ratio{${OPERATOR}}`]: '0.5x60',
+  [`nestri_backup_due_timestamp_seconds{${OPERATOR}}`]: '3600x60',
+  [`nestri_backup_failed{${OPERATOR}}`]: '1x20 0x40',
+  [`nestri_backup_volumes{${OPERATOR},state="in_use"}`]: '3x60',
+  [`nestri_backup_volumes{${OPERATOR},state="missing"}`]: '0x60',
+  ...volumeStats('nestri', 'nas', '1x60'),
+  ...volumeStats('other-application', 'jenkins-home', '1x60'),
+  ...volumeStats('nestri', 'enlarged-home', '1x20 50x40'),
 }
 
 /** What is different, by the alert that must fire. Undefined = the series is gone. */
@@ -64,6 +83,14 @@ const ILL: Readonly<Record<string, Readonly<Record<string, string | undefined>>>
   NestriLibraryDown: { 'nestri_portal_relays_connected{namespace="games"}': '1x20 stale' },
   NestriLibraryCannotStore: { 'nestri_portal_storage_errors_total{namespace="games"}': '0+60x60' },
   NestriLibraryQueue: { 'nestri_portal_queue_length{namespace="games"}': '1x60' },
+  NestriCollectionNotReady: {
+    [`nestri_collection_ready{${OPERATOR},collection="roms",reason="Listed"}`]: undefined,
+    [`nestri_collection_ready{${OPERATOR},collection="roms",reason="VolumeUnavailable"}`]: '0x44 stale',
+  },
+  NestriHomeFilling: { [`nestri_fullest_home_ratio{${OPERATOR}}`]: '0.95x60' },
+  NestriBackupOld: { [`nestri_backup_due_timestamp_seconds{${OPERATOR}}`]: '2400x60' },
+  NestriBackupFailed: { [`nestri_backup_failed{${OPERATOR}}`]: '0x45 1x15' },
+  NestriBackupIncomplete: { [`nestri_backup_volumes{${OPERATOR},state="missing"}`]: '0x45 1x15' },
 }
 
 /** A test in promtool's form: after 50 minutes these alerts fire, each once. */
@@ -102,6 +129,24 @@ for (const [alert, change] of Object.entries(ILL)) {
 test('an operator that is gone altogether has no leader either', async () => {
   const series = Object.entries(WELL).filter(([name]) => !name.includes(OPERATOR))
   await testRules(testOf(Object.fromEntries(series), ['NestriNoLeader']))
+})
+
+test("without backups, the kubelet's stats show a filling home after its game has ended, and name nobody", async () => {
+  const series = { ...WELL, ...volumeStats('nestri', 'ada-home', '4x10 stale') }
+  const input = Object.entries(series).filter(([name]) => !name.startsWith('nestri_fullest'))
+  const labels =
+    '{__name__="ALERTS",alertname="NestriHomeFilling",alertstate="firing",namespace="nestri",severity="warning"}'
+  const check = { expr: 'ALERTS{alertstate="firing"}', eval_time: '50m', exp_samples: [{ labels, value: 1 }] }
+  await testRules({
+    rule_files: [ALERTS],
+    tests: [
+      {
+        interval: '1m',
+        input_series: input.map(([name, values]) => ({ series: name, values })),
+        promql_expr_test: [check],
+      },
+    ],
+  })
 })
 
 test('every alert is tested', async () => {

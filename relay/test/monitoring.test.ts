@@ -136,7 +136,7 @@ test('every panel of the dashboards shows something, and every alert can be eval
   }
 
   const rules = await prometheus.rules()
-  assert.equal(rules.length, 18)
+  assert.equal(rules.length, 23)
   assert.deepEqual(
     rules.filter(({ health, state }) => health !== 'ok' || state === 'firing'),
     [],

@@ -3,6 +3,7 @@
 // docs/runbook/alerts.md. Pure.
 
 import { stringify } from 'yaml'
+import { fullestHome } from './home-query.ts'
 import { laggingRooms } from './lag-query.ts'
 
 interface AlertRule {
@@ -171,6 +172,43 @@ export const ALERTS: Readonly<Record<string, AlertRule>> = {
     for: '30m',
     summary: 'People wait to play in {{ $labels.namespace }}',
     description: 'The queue has not been empty for half an hour. It has {{ $value }} now.',
+  },
+  NestriCollectionNotReady: {
+    severity: 'warning',
+    // Without the reason, which may change while the share stays away.
+    expr: 'max by (namespace, collection) (nestri_collection_ready) == 0',
+    for: '15m',
+    summary: 'Collection {{ $labels.namespace }}/{{ $labels.collection }} is not ready',
+    description: 'Its volume cannot be read, or its games cannot be listed. They may not start.',
+  },
+  NestriHomeFilling: {
+    severity: 'warning',
+    expr: `${fullestHome()} > 0.9`,
+    for: '0m',
+    summary: 'Saved games in {{ $labels.namespace }} are running out of space',
+    description: 'The fullest disk with a home is at {{ $value | humanizePercentage }}. No game starts on a full one.',
+  },
+  NestriBackupOld: {
+    severity: 'warning',
+    expr: 'time() - max by (namespace) (nestri_backup_due_timestamp_seconds) > 0',
+    for: '0m',
+    summary: 'The backup of {{ $labels.namespace }} is overdue',
+    description:
+      'None was written within backup.maxAgeHours, or none ever. That limit passed {{ $value | humanizeDuration }} ago.',
+  },
+  NestriBackupFailed: {
+    severity: 'warning',
+    expr: 'max by (namespace) (nestri_backup_failed) > 0',
+    for: '0m',
+    summary: 'The last backup of {{ $labels.namespace }} failed',
+    description: 'The earlier backups stay. nestri status names the cause.',
+  },
+  NestriBackupIncomplete: {
+    severity: 'warning',
+    expr: 'max by (namespace, state) (nestri_backup_volumes{state=~"missing|emptied|partial"}) > 0',
+    for: '0m',
+    summary: 'The newest backup of {{ $labels.namespace }} lacks saved games',
+    description: 'Homes that are {{ $labels.state }} in it: {{ $value }}. nestri status names them.',
   },
 }
 

@@ -3,6 +3,15 @@
 
 import { quantiles, rate } from './dashboard-spec.ts'
 import type { DashboardSpec } from './dashboard-spec.ts'
+import { fullestHome } from './home-query.ts'
+
+const CHOSEN = 'namespace=~"$namespace"'
+const NO_BACKUP = 'No scheduled backup'
+
+/** Every replica of the operator has the same value. */
+function backup(name: string, by = 'namespace'): string {
+  return `max by (${by}) (nestri_backup_${name}{${CHOSEN}})`
+}
 
 function portal(name: string): string {
   return `nestri_portal_${name}{namespace=~"$namespace"}`
@@ -80,6 +89,52 @@ export const LIBRARY: DashboardSpec = {
         text: 'At 0, nobody reaches the library.',
         unit: 'short',
         queries: { '{{namespace}}': portal('relays_connected') },
+      },
+    ],
+    Storage: [
+      {
+        title: 'Collections',
+        text: 'At 0, its games may not start. kubectl describe ncol has the cause.',
+        unit: 'short',
+        show: 'table',
+        columns: { namespace: 'Namespace', collection: 'Collection', reason: 'Reason', Value: 'Ready' },
+        whenEmpty: 'No collection',
+        queries: { ready: `max by (namespace, collection, reason) (nestri_collection_ready{${CHOSEN}})` },
+      },
+      {
+        title: 'Fullest home',
+        text: 'Used share of its disk, as the last scheduled backup or the kubelet saw it.',
+        unit: 'percentunit',
+        queries: { '{{namespace}}': fullestHome(CHOSEN) },
+      },
+    ],
+    Backups: [
+      {
+        title: 'Age of the newest backup',
+        text: 'Only a file that was read back counts.',
+        unit: 's',
+        show: 'number',
+        whenEmpty: NO_BACKUP,
+        queries: { '{{namespace}}': `time() - ${backup('timestamp_seconds')}` },
+      },
+      {
+        title: 'Failed backups',
+        text: '1 until the next one succeeds. nestri status names the cause.',
+        unit: 'short',
+        queries: { '{{namespace}}': backup('failed') },
+      },
+      {
+        title: 'Homes in the newest backup',
+        text: 'Missing, emptied and partial ones lack saves. Those in use may lack only their newest.',
+        unit: 'short',
+        show: 'stack',
+        queries: { '{{state}}': `sum by (state) (${backup('volumes', 'namespace, state')})` },
+      },
+      {
+        title: 'Space for backups',
+        text: 'The next backup is written before the oldest is removed, so it has to fit into the free space.',
+        unit: 'bytes',
+        queries: { '{{namespace}} newest backup': backup('size_bytes'), '{{namespace}} free': backup('free_bytes') },
       },
     ],
     Moonlight: [

@@ -164,3 +164,48 @@ groups:
           summary: People wait to play in {{ $labels.namespace }}
           description: The queue has not been empty for half an hour. It has {{ $value }} now.
           runbook_url: RUNBOOK/alerts.md#nestrilibraryqueue
+      - alert: NestriCollectionNotReady
+        expr: max by (namespace, collection) (nestri_collection_ready) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Collection {{ $labels.namespace }}/{{ $labels.collection }} is not ready
+          description: Its volume cannot be read, or its games cannot be listed. They may not start.
+          runbook_url: RUNBOOK/alerts.md#nestricollectionnotready
+      - alert: NestriHomeFilling
+        expr: max by (namespace) (nestri_fullest_home_ratio{namespace!=""} or (last_over_time((max by (namespace, persistentvolumeclaim) (1 - kubelet_volume_stats_available_bytes{namespace!="",persistentvolumeclaim=~".+-home"} / (kubelet_volume_stats_capacity_bytes{namespace!="",persistentvolumeclaim=~".+-home"} > 0)))[1d:1m]) and on (namespace) nestri_ready_relay_pods)) > 0.9
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: Saved games in {{ $labels.namespace }} are running out of space
+          description: The fullest disk with a home is at {{ $value | humanizePercentage }}. No game starts on a full one.
+          runbook_url: RUNBOOK/alerts.md#nestrihomefilling
+      - alert: NestriBackupOld
+        expr: time() - max by (namespace) (nestri_backup_due_timestamp_seconds) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The backup of {{ $labels.namespace }} is overdue
+          description: None was written within backup.maxAgeHours, or none ever. That limit passed {{ $value | humanizeDuration }} ago.
+          runbook_url: RUNBOOK/alerts.md#nestribackupold
+      - alert: NestriBackupFailed
+        expr: max by (namespace) (nestri_backup_failed) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The last backup of {{ $labels.namespace }} failed
+          description: The earlier backups stay. nestri status names the cause.
+          runbook_url: RUNBOOK/alerts.md#nestribackupfailed
+      - alert: NestriBackupIncomplete
+        expr: max by (namespace, state) (nestri_backup_volumes{state=~"missing|emptied|partial"}) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The newest backup of {{ $labels.namespace }} lacks saved games
+          description: "Homes that are {{ $labels.state }} in it: {{ $value }}. nestri status names them."
+          runbook_url: RUNBOOK/alerts.md#nestribackupincomplete
