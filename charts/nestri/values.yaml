@@ -174,6 +174,8 @@ backup:
   existingClaim: ""
   # How many of the newest backups stay. An older one also stays while it is the last whole backup of a home.
   keep: 7
+  # NestriBackupOld fires, and `nestri status` fails, if the newest backup is older. Raise it for a weekly schedule.
+  maxAgeHours: 30
   # A backup that takes longer is stopped, and counts as failed.
   timeoutSeconds: 21600
   # Empty: operator.nodeSelector.

@@ -7,6 +7,11 @@
 {{ include "nestri.name" . }}-operator
 {{- end }}
 
+{{- /* The name of a CronJob has at most 52 characters. */ -}}
+{{- define "nestri.backupName" -}}
+{{ include "nestri.name" . | trunc 45 | trimSuffix "-" }}-backup
+{{- end }}
+
 {{- define "nestri.serviceAccountName" -}}
 {{ default (include "nestri.operatorName" .) .Values.serviceAccount.name }}
 {{- end }}
