@@ -336,6 +336,12 @@ export const parts = [
     commands: [program('images.mjs', 'runner-common')],
   },
   {
+    name: 'upgrade-reuse',
+    group: 'cluster',
+    what: 'the same with --reuse-values',
+    commands: [program('images.mjs', 'runner-common')],
+  },
+  {
     name: 'upgrade',
     group: 'cluster',
     what: 'an upgrade from the first release and back, and enforced network policies',
