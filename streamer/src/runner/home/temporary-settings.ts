@@ -51,16 +51,20 @@ export class TemporarySettings {
     return !this.#record.chosen.includes(key) && this.#defaults[key]?.includes(value ?? '') ? undefined : value
   }
 
-  /** Sets those of `wanted` that the player has not chosen, and undoes all our other changes. Call it once. */
-  apply(wanted: Values): void {
+  /**
+   * Sets those of `wanted` that the player has not chosen, and undoes all our other changes. Call it once.
+   * @param forced settings without which the game cannot run here. The player's values come back afterwards
+   */
+  apply(wanted: Values, forced: readonly string[] = []): void {
     const record: SettingsRecord = { replaced: {}, chosen: [] }
     const changes: Values = {}
     for (const [key, [usual]] of Object.entries(this.#defaults)) {
       const [replaced, ours] = [this.#record.replaced[key], wanted[key]]
-      if (this.chosen(key) !== undefined) {
-        if (replaced !== undefined || this.#record.chosen.includes(key)) record.chosen.push(key)
-      } else if (ours !== undefined) {
-        record.replaced[key] = { before: replaced?.before ?? this.#settings.get(key) ?? usual, ours }
+      const own = this.chosen(key)
+      if (this.#staysChosen(key)) record.chosen.push(key)
+      if (own !== undefined && !forced.includes(key)) continue
+      if (ours !== undefined) {
+        record.replaced[key] = { before: own ?? replaced?.before ?? this.#settings.get(key) ?? usual, ours }
         changes[key] = ours
       } else if (replaced !== undefined) changes[key] = replaced.before
     }
@@ -73,6 +77,11 @@ export class TemporarySettings {
       throw error
     }
     this.#store(record)
+  }
+
+  #staysChosen(key: string): boolean {
+    const [isOwn, isReplaced] = [this.chosen(key) !== undefined, key in this.#record.replaced]
+    return this.#record.chosen.includes(key) ? isOwn || isReplaced : isOwn && isReplaced
   }
 
   #store(record: SettingsRecord): void {

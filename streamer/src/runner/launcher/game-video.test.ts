@@ -68,6 +68,20 @@ test("the player's drivers, the room's variables and upright games keep OpenGL",
   }
 })
 
+test("an image without OpenGL replaces the player's drivers too, and they return even after a crash", (t) => {
+  const small = { ...ON_CPU, RETROARCH_WITHOUT_OPENGL: '1' }
+  const { start, drivers, config } = aHome(t, { menu_driver: 'glui' })
+  const end = start(small)
+  assert.equal(drivers(), 'sdl2 rgui')
+  config().set({ video_driver: 'gl' })
+  end()
+  start(small)
+  assert.equal(drivers(), 'sdl2 rgui')
+  start(small)()
+  start(ON_CPU)
+  assert.equal(drivers(), 'gl glui')
+})
+
 test('a shader keeps OpenGL and a large desktop', (t) => {
   const { start, drivers, put, env } = aHome(t, { video_shader_enable: 'true' })
   put('.config/retroarch/config/Gambatte/Gambatte.glslp', '')

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fits RetroArch's video settings to the room: no OpenGL on the CPU, and a game that fills a small desktop. The
-// player's own settings win.
+// player's own settings win, unless they need an OpenGL that the image lacks.
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -46,6 +46,8 @@ const WITHOUT_OPENGL = {
   video_vsync: 'false',
   vrr_runloop_enable: 'true',
 }
+/** The image runner-roms sets it. */
+const LACKS_OPENGL_VARIABLE = 'RETROARCH_WITHOUT_OPENGL'
 const ON_SMALL_DESKTOP = { menu_driver: SIMPLE_MENU, video_font_size: '12.000000' }
 /** These cores count on the video driver to rotate upright games. */
 const ROTATING_CORE = /^(fbneo|fbalpha|(hb)?mame|mednafen_lynx)/
@@ -70,13 +72,15 @@ export function fitRetroArch(env: Variables, command: readonly string[]): void {
     !coreUsesOpenGl(core) &&
     !mayRotate(core, config) &&
     !playerUsesOpenGl(config, settings)
-  settings.apply({
+  const lacksOpenGl = env[LACKS_OPENGL_VARIABLE] === '1'
+  const wanted = {
     // Otherwise RetroArch waits for the script xdg-screensaver before its first frame.
     ...(drawsOnCpu && { suspend_screensaver_enable: 'false' }),
-    ...(avoidsOpenGl && WITHOUT_OPENGL),
+    ...((avoidsOpenGl || lacksOpenGl) && WITHOUT_OPENGL),
     ...(streamerEnv.pixelArt.name in env && ON_SMALL_DESKTOP),
     ...(streamerEnv.aspectRatio.name in env && fillingSettings(env)),
-  })
+  }
+  settings.apply(wanted, lacksOpenGl ? ['video_driver', 'menu_driver'] : [])
 }
 
 /** Undoes `fitRetroArch`, and throws as it does. */
