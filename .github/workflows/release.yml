@@ -14,6 +14,7 @@ concurrency: release
 env:
   # On the host's disk, where images have their layers.
   NESTRI_CACHE: /__w/_temp/nestri
+  IMAGES: nestri operator relay gateway runner-base runner-demo runner-roms runner-common runner-retroarch runner-launcher runner-lutris runner-windows
 
 defaults:
   run:
@@ -28,7 +29,7 @@ jobs:
   images:
     name: images, media worker and Debian packages, ${{ matrix.runner }}
     needs: test
-    # A release without arm64 is better than none.
+    # A release without arm64 is better than none. The job arm64 then fails.
     continue-on-error: ${{ endsWith(matrix.runner, '-arm') }}
     strategy:
       fail-fast: false
@@ -58,6 +59,9 @@ jobs:
           printf '{"auths":{"ghcr.io":{"auth":"%s"}}}' "$auth" >~/.docker/config.json
           echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
       - run: npm run release -- --registry "$REGISTRY" --only images,worker,deb
+      - name: Without the images, if one of them has failed
+        if: ${{ failure() && endsWith(matrix.runner, '-arm') }}
+        run: npm run release -- --registry "$REGISTRY" --only worker,deb
 
   packages:
     name: chart and packages
@@ -75,6 +79,27 @@ jobs:
       - run: npm run release -- --registry "$REGISTRY" --only files
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with: { name: files, path: build/release, if-no-files-found: error }
+
+  arm64:
+    name: everything is there for arm64
+    needs: images
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      packages: read
+    container: { image: "debian:13" }
+    steps:
+      - run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates git skopeo
+      - *login
+      - name: Look in the registry
+        run: |
+          status=0
+          for name in $IMAGES worker deb; do
+            skopeo inspect --raw "docker://$REGISTRY/$name:${GITHUB_REF_NAME#v}-arm64" >/dev/null && continue
+            echo "::error::The release has no $name for arm64. The job for ubuntu-24.04-arm says why."
+            status=1
+          done
+          exit "$status"
 
   files:
     name: files of the release
@@ -127,17 +152,15 @@ jobs:
       packages: write
       id-token: write
     container: { image: "debian:13" }
-    env:
-      NAMES: nestri operator relay gateway runner-base runner-demo runner-common runner-retroarch runner-launcher runner-lutris runner-windows charts/nestri
     steps:
       - run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates cosign git skopeo
       - *login
       - name: Sign
-        run: for name in $NAMES; do cosign sign --yes --recursive "$REGISTRY/$name:${GITHUB_REF_NAME#v}"; done
+        run: for name in $IMAGES charts/nestri; do cosign sign --yes --recursive "$REGISTRY/$name:${GITHUB_REF_NAME#v}"; done
       - name: Pull without credentials
         run: |
           status=0
-          for name in $NAMES; do
+          for name in $IMAGES charts/nestri; do
             skopeo inspect --raw --no-creds "docker://$REGISTRY/$name:${GITHUB_REF_NAME#v}" >/dev/null && continue
             echo "::error::Strangers cannot pull $REGISTRY/$name. Make the package public, and run this job again."
             status=1

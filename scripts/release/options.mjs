@@ -14,6 +14,7 @@ const PARTS = {
 /** Images of a release. Steam's is experimental and Heroic's needs a package from elsewhere, so both are built by name. */
 const RELEASED = [
   ...usualNames,
+  'runner-roms',
   'runner-common',
   'gateway',
   'nestri',

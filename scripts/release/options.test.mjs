@@ -9,7 +9,7 @@ const wishes = (line) => {
 }
 
 test('without words everything is made and nothing published', () => {
-  const images = ['operator', 'relay', 'runner-base', 'runner-demo', 'runner-common']
+  const images = ['operator', 'relay', 'runner-base', 'runner-demo', 'runner-roms', 'runner-common']
   images.push('gateway', 'nestri', 'runner-retroarch', 'runner-launcher', 'runner-lutris', 'runner-windows')
   assert.deepEqual(wishes(''), { registry: undefined, worker: true, files: true, images })
 })

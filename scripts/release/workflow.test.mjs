@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -8,7 +9,7 @@ import { root } from '../setup/paths.mjs'
 import { ROWS } from '../test/table.mjs'
 import { readArguments } from './options.mjs'
 
-const { permissions, jobs } = parse(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8'))
+const { env, permissions, jobs } = parse(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8'))
 const tests = parse(readFileSync(join(root, '.github/workflows/test.yml'), 'utf8'))
 const steps = [...Object.values(jobs), tests.jobs.test].flatMap((job) => job.steps ?? [])
 
@@ -52,6 +53,33 @@ test('a failure on arm64 or at npm stops nothing else', () => {
   assert.doesNotMatch(JSON.stringify({ ...jobs, npm: undefined }), /--npm-registry|"needs":"npm"/)
 })
 
+test('a failed image for arm64 costs neither its worker nor its Debian packages', () => {
+  const { if: condition, run } = jobs.images.steps.at(-1)
+  assert.match(condition, /failure\(\).*-arm/)
+  assert.match(run, /--only worker,deb$/)
+})
+
+test('the workflow fails and names what the registry lacks for arm64', () => {
+  /** @param {string} missing the shell function stands in for the registry, which has everything else */
+  const check = (missing) =>
+    spawnSync(
+      'bash',
+      ['-ec', `skopeo() { [ "$3" != docker://r/${missing}:1.0.0-arm64 ]; }\n${jobs.arm64.steps.at(-1).run}`],
+      {
+        env: { PATH: process.env.PATH, IMAGES: env.IMAGES, REGISTRY: 'r', GITHUB_REF_NAME: 'v1.0.0' },
+        encoding: 'utf8',
+      },
+    )
+  assert.equal(check('nothing').status, 0)
+  for (const name of ['runner-common', 'worker', 'deb']) {
+    const { status, stdout } = check(name)
+    assert.deepEqual([status, stdout.match(/has no \S+/g)], [1, [`has no ${name}`]])
+  }
+  assert.equal(jobs.arm64['continue-on-error'], undefined)
+  assert.doesNotMatch(JSON.stringify(jobs), /"needs":"arm64"/)
+})
+
 test('every image and the chart are signed and pulled without credentials', () => {
-  assert.deepEqual(new Set(jobs.public.env.NAMES.split(' ')), new Set([...readArguments([]).images, 'charts/nestri']))
+  assert.deepEqual(new Set(env.IMAGES.split(' ')), new Set(readArguments([]).images))
+  for (const { run } of jobs.public.steps.slice(-2)) assert.match(run, /for name in \$IMAGES charts\/nestri;/)
 })
