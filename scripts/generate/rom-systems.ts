@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes what follows from the ROM systems' records: the RetroArch image's cores, their list in the manual, and the
+// Writes what follows from the ROM systems' records: the RetroArch images' cores, their list in the manual, and the
 // page's gamepads.
 
 import { globSync, readFileSync } from 'node:fs'
@@ -8,7 +8,7 @@ import { ROM_SYSTEMS, shippedCores } from '@nestri/protocol'
 import type { RomSystem } from '@nestri/protocol'
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url))
-const CONTAINERFILE = 'images/runner-retroarch/Containerfile'
+const CONTAINERFILES = ['images/runner-retroarch/Containerfile', 'images/runner-roms/Containerfile']
 /** The first list is installed from Debian 13, and the second from Debian 12. */
 const PACKAGE_LIST = /(^ +libretro-\S+ \\\n)+/gm
 const SYSTEM_LIST = /(?<=image\s+has\s+cores\s+for\s+)\S[^.]*/
@@ -23,7 +23,7 @@ export function withCorePackages(containerfile: string, records: readonly RomSys
       .join(''),
   )
   if (containerfile.match(PACKAGE_LIST)?.length !== lists.length)
-    throw new Error(`${CONTAINERFILE} must have two lists of libretro packages, with one package on each line`)
+    throw new Error(`${CONTAINERFILES.join(' and ')} must have two lists of libretro packages, one package a line`)
   return containerfile.replace(PACKAGE_LIST, () => lists.shift() ?? '')
 }
 
@@ -63,7 +63,7 @@ export function generateRomSystems(): Record<string, string> {
   if (documents.length === 0) throw new Error('no page in docs/ has the sentence "The image has cores for …"')
   return {
     'web/src/room/input/system-gamepads.gen.ts': pageGamepads(ROM_SYSTEMS),
-    [CONTAINERFILE]: withCorePackages(read(CONTAINERFILE), ROM_SYSTEMS),
+    ...Object.fromEntries(CONTAINERFILES.map((path) => [path, withCorePackages(read(path), ROM_SYSTEMS)])),
     ...Object.fromEntries(documents.map((path) => [path, withShippedSystems(read(path), ROM_SYSTEMS)])),
   }
 }

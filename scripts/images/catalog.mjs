@@ -10,9 +10,10 @@ const RUNNER_RELEASE = 'trixie'
  * @property {string} what one line for `--help`
  * @property {string} [release] Debian release that it is built on; `host` = the one that the mediasoup worker runs on
  * @property {string} [parent] image that it is built on
- * @property {string[]} [takes] images from which it copies files, as build arguments such as TAKES_RELAY
+ * @property {string[]} [takes] images whose programs it has too, without their Debian packages
  * @property {string} [workspace] npm workspace whose compiled files and packages go into it
  * @property {('node' | 'viewer' | 'worker' | 'native' | 'gateway-native' | 'rooms')[]} [parts] what else goes into it
+ * @property {string[]} [runs] the compiled files, below /opt/nestri, that decide what its Containerfile makes with our code
  * @property {boolean} [onDemand] built only where its name is given
  */
 
@@ -34,6 +35,12 @@ export const images = [
     parts: ['node', 'native'],
   },
   { name: 'runner-demo', what: 'chocolate-doom with freedoom, without a GPU', parent: 'runner-base' },
+  {
+    name: 'runner-roms',
+    what: 'RetroArch with cores for 2D systems, without a GPU',
+    parent: 'runner-base',
+    onDemand: true,
+  },
   {
     name: 'runner-common',
     what: "runner-base with Mesa's OpenGL, Vulkan and VA-API",
@@ -57,7 +64,7 @@ export const images = [
     parts: ['rooms'],
     onDemand: true,
   },
-  { name: 'runner-retroarch', what: 'RetroArch with cores', parent: 'runner-common', onDemand: true },
+  { name: 'runner-retroarch', what: 'RetroArch with cores and OpenGL', parent: 'runner-common', onDemand: true },
   {
     name: 'runner-launcher',
     what: 'runner-common with bubblewrap, 32-bit libraries, locales and fonts; what game launchers are built on',
@@ -72,7 +79,13 @@ export const images = [
     onDemand: true,
   },
   { name: 'runner-lutris', what: 'Lutris', parent: 'runner-launcher', onDemand: true },
-  { name: 'runner-windows', what: 'Wine and DXVK for 32 and 64 bits', parent: 'runner-launcher', onDemand: true },
+  {
+    name: 'runner-windows',
+    what: 'Wine and DXVK for 32 and 64 bits',
+    parent: 'runner-launcher',
+    runs: ['streamer/dist/src/runner/windows/template.js'],
+    onDemand: true,
+  },
   {
     name: 'gpu-machine',
     what: 'runner-common with a kernel and test programs: the disk of the machine with a GPU in which tests run',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes the folder that an image is built from: its Containerfile and everything that it copies. Files get one fixed time,
+// Makes the folder that an image is built from: its Containerfile and everything that it copies. Files get fixed times,
 // so that equal contents are equal to the builder's cache.
 
 import { createHash } from 'node:crypto'
@@ -18,42 +18,74 @@ import { copyLicences, LICENCES_FOLDER, PROGRAM_LICENCES, workerLicences } from 
 import { closureOf, isUsed } from './packages.mjs'
 
 const FIXED_TIME = new Date('2024-01-01T00:00:00Z')
+/** The Containerfile in images/NAME that compiles the image's native programs into /out. */
+const NATIVE_FILE = 'native.Containerfile'
 
 /**
- * Makes the context of an image.
+ * Starts the context of an image with what its own Containerfile copies. None of that changes with our code.
  * @param {import('./catalog.mjs').Image} image
  * @param {string} folder is emptied first
  */
 export async function makeContext(image, folder) {
   await rm(folder, { recursive: true, force: true })
-  await copyTree(join(root, 'images', image.name), folder, (path) => !path.startsWith('smoke.'))
-  await copyPayload(image, folder)
+  await copyTree(join(root, 'images', image.name), folder, (path) => !path.startsWith('smoke.') && path !== NATIVE_FILE)
+  if (image.parts?.includes('node')) await copyNode(join(folder, 'root'))
+}
+
+/**
+ * Whether the image has native programs of its own.
+ * @param {import('./catalog.mjs').Image} image
+ */
+export function hasNativePrograms(image) {
+  return existsSync(join(root, 'images', image.name, NATIVE_FILE))
+}
+
+/**
+ * Makes the context in which an image's native programs are compiled.
+ * @param {import('./catalog.mjs').Image} image
+ * @param {string} folder is emptied first
+ */
+export async function makeNativeContext(image, folder) {
+  await rm(folder, { recursive: true, force: true })
+  await copyOne(join(root, 'images', image.name, NATIVE_FILE), join(folder, 'Containerfile'))
+  await copyNativeSources(image.parts ?? [], folder)
   await settle(folder)
 }
 
 /**
- * Adds an image's workspace and parts to a context. The payloads of several images can share one.
- * @param {Pick<import('./catalog.mjs').Image, 'workspace' | 'parts'>} image
+ * Adds what the native ones among `parts` are made from to a context.
+ * @param {readonly string[]} parts
  * @param {string} folder
  */
-export async function copyPayload(image, folder) {
-  const parts = image.parts ?? []
-  const target = join(folder, 'root')
-  if (image.workspace !== undefined) await copyWorkspace(image.workspace, join(target, 'opt', 'nestri'))
-  if (parts.includes('node')) {
-    await copyOne(await strippedNode(), join(target, 'usr', 'local', 'bin', 'node'), 0o755)
-    await copyLicences(PROGRAM_LICENCES, join(target, LICENCES_FOLDER))
-  }
-  if (parts.includes('viewer')) {
-    const viewer = join('web', 'dist')
-    await copyTree(join(root, viewer), join(target, 'opt', 'nestri', viewer), () => true)
-  }
+export async function copyNativeSources(parts, folder) {
   if (parts.includes('worker')) await (isBuiltInImage() ? copyWorkerSource : copyWorker)(join(folder, 'worker'))
-  for (const path of parts.includes('rooms') ? ['crds', 'examples'] : []) {
-    await copyTree(join(root, path), join(target, 'opt', 'nestri', path), () => true)
-  }
   if (parts.includes('native')) await copyNative('streamer/native', join(folder, 'native'))
   if (parts.includes('gateway-native')) await copyNative('gateway/native', join(folder, 'native'))
+}
+
+/**
+ * Adds Node and the licence notices to a root file system.
+ * @param {string} target
+ */
+export async function copyNode(target) {
+  await copyOne(await strippedNode(), join(target, 'usr', 'local', 'bin', 'node'), 0o755)
+  await copyLicences(PROGRAM_LICENCES, join(target, LICENCES_FOLDER))
+}
+
+/**
+ * Adds an image's workspace, page and examples to a root file system, which several images can share.
+ * @param {Pick<import('./catalog.mjs').Image, 'workspace' | 'parts'>} image
+ * @param {string} target
+ * @param {string} [npmTarget] another root file system for the workspace's npm packages
+ */
+export async function copyCode({ workspace, parts = [] }, target, npmTarget = target) {
+  const folder = join(target, 'opt', 'nestri')
+  if (workspace !== undefined) await copyWorkspace(workspace, folder, join(npmTarget, 'opt', 'nestri'))
+  const paths = [
+    ...(parts.includes('viewer') ? ['web/dist'] : []),
+    ...(parts.includes('rooms') ? ['crds', 'examples'] : []),
+  ]
+  for (const path of paths) await copyTree(join(root, path), join(folder, path), () => true)
 }
 
 /** What an addon is compiled from, laid out as in a clone. */
@@ -95,7 +127,7 @@ function isNativeSource(path) {
 }
 
 /** A workspace, the workspaces that it imports, and their packages, as they lie in the clone. */
-async function copyWorkspace(workspace, target) {
+async function copyWorkspace(workspace, target, npmTarget) {
   const { workspaces, packages } = await closureOf(workspace)
   for (const folder of workspaces) {
     await copyOne(join(root, folder, 'package.json'), join(target, folder, 'package.json'))
@@ -109,7 +141,7 @@ async function copyWorkspace(workspace, target) {
     const name = path.replace(/^.*node_modules\//, '')
     // Packages inside packages come by themselves where they are needed.
     const wanted = (file) => isUsed(name, file) && !file.startsWith('node_modules/')
-    await copyTree(join(root, path), join(target, path), wanted)
+    await copyTree(join(root, path), join(npmTarget, path), wanted)
   }
 }
 
@@ -149,28 +181,35 @@ async function copyTree(source, target, wanted, inside = '') {
   }
 }
 
-/** Gives everything the same time and folders the same mode. */
+/**
+ * Gives folders one time and mode, and each file a time that follows from its content. With one time for all files,
+ * BuildKit would keep its old copy of a file whose size has not changed.
+ */
 export async function settle(folder) {
   for (const entry of await readdir(folder, { withFileTypes: true })) {
-    if (entry.isDirectory()) await settle(join(folder, entry.name))
-    await lutimes(join(folder, entry.name), FIXED_TIME, FIXED_TIME)
+    const path = join(folder, entry.name)
+    if (entry.isDirectory()) await settle(path)
+    const ageSeconds = entry.isFile()
+      ? createHash('sha256')
+          .update(await readFile(path))
+          .digest()
+          .readUIntBE(0, 3)
+      : 0
+    const time = new Date(FIXED_TIME.getTime() - ageSeconds * 1000)
+    await lutimes(path, time, time)
   }
   await chmod(folder, 0o755)
   await lutimes(folder, FIXED_TIME, FIXED_TIME)
 }
 
 /**
- * A hash over a context and over what the image is built on.
- * @param {string} folder the context
+ * A hash over files and folders of a context, and over what else a build depends on.
+ * @param {string[]} paths
  * @param {string[]} others
  */
-export async function contextHash(folder, others) {
+export async function contextHash(paths, others) {
   const hash = createHash('sha256')
-  for (const text of [...others, await contentsHash(folder)]) hash.update(`${text}\0`)
+  // Links are no files to `hashOf`; they follow from the files.
+  for (const text of [...others, await hashOf(paths, ['@nestri'])]) hash.update(`${text}\0`)
   return hash.digest('hex').slice(0, 12)
-}
-
-/** Links are no files to `hashOf`; they follow from the files. */
-async function contentsHash(folder) {
-  return await hashOf([folder], ['@nestri'])
 }

@@ -87,24 +87,23 @@ export async function hasImage(engine, ref) {
 /**
  * Builds an image.
  * @param {Engine} engine
- * @param {{context: string, tags: string[], args: Record<string, string>, log: string, onLine: (line: string) => void, fresh: boolean, target?: string}} build
- *   `target`: the stage to stop at
+ * @param {{context: string, tags: string[], args: Record<string, string>, log: string, onLine: (line: string) => void, fresh: boolean, file?: string}} build
+ *   `file`: the Containerfile's name in the context
  */
-export async function buildImage(engine, { context, tags, args, log, onLine, fresh, target }) {
+export async function buildImage(engine, { context, tags, args, log, onLine, fresh, file = 'Containerfile' }) {
   const common = [
-    ...['--file', join(context, 'Containerfile')],
+    ...['--file', join(context, file)],
     ...Object.entries(args).flatMap(([name, value]) => ['--build-arg', `${name}=${value}`]),
     ...(fresh ? ['--no-cache'] : []),
-    ...(target === undefined ? [] : ['--target', target]),
   ]
   const pull = args.BASE?.startsWith('localhost/') ? ['--pull-never'] : []
   const own = engine.name === 'buildah' ? ['--layers', '--force-rm', '--format', 'docker', ...pull] : []
   const options = { log, onLine, timeoutMs: BUILD_WITHIN_MS }
   await engine.call(['build', ...own, ...common, ...tagArgs(tags), context], options)
-  if (engine.name !== 'buildah' || target !== undefined) return
+  if (engine.name !== 'buildah') return
   // Stages that only lend files have no name, and removeOldBuilds takes away what has none.
   const again = common.filter((arg) => arg !== '--no-cache')
-  for (const stage of await stagesOf(context)) {
+  for (const stage of await stagesOf(join(context, file))) {
     const name = ['--target', stage, '--tag', `${tags[0].replace(/:[^:]*$/, '')}-${stage}:cache`]
     await engine.call(['build', ...own, ...again, ...name, context], options)
   }
@@ -127,8 +126,8 @@ function tagArgs(tags) {
 }
 
 /** Names of the stages of a Containerfile. */
-async function stagesOf(context) {
-  const text = await readFile(join(context, 'Containerfile'), 'utf8')
+async function stagesOf(file) {
+  const text = await readFile(file, 'utf8')
   return [...text.matchAll(/^FROM \S+ AS (\S+)$/gm)].map(([, name]) => name)
 }
 

@@ -41,6 +41,8 @@ export interface Workshop {
   progress: Record<'start' | 'update' | 'note' | 'end', (text: string) => void>
   version: string
   fresh?: boolean
+  /** The builds whose contexts this run has written. */
+  planned: Map<string, unknown>
   close: () => Promise<void>
 }
 

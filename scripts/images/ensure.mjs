@@ -8,11 +8,9 @@ import { join } from 'node:path'
 import { lockSetup } from '../setup/lock.mjs'
 import { cacheRoot, readIfThere, root } from '../setup/paths.mjs'
 import { Progress } from '../setup/progress.mjs'
-import { isBuiltInImage } from '../setup/worker.mjs'
-import { hostRelease, localBase, provideImagePackages, registryBase } from './base.mjs'
+import { localBase, provideImagePackages, registryBase } from './base.mjs'
 import { imageNamed, lineage } from './catalog.mjs'
 import { compile } from './compile.mjs'
-import { contextHash, makeContext } from './context.mjs'
 import {
   buildImage,
   buildStatus,
@@ -23,7 +21,7 @@ import {
   saveImage,
   tagImage,
 } from './engine.mjs'
-import { workerPackages } from './worker-packages.mjs'
+import { planImage } from './plan.mjs'
 
 /** Archives of one image that are kept: clones of different states may share the cache. */
 const KEPT_ARCHIVES = 2
@@ -92,7 +90,8 @@ export async function openWorkshop(names, options) {
       base,
       version,
       folder,
-      known: new Map(),
+      planned: new Map(),
+      built: new Set(),
       close: async () => await lock.release(),
     }
   } catch (error) {
@@ -112,80 +111,55 @@ async function provideEngine(wanted, progress) {
   }
 }
 
-/** The context of an image and its hash; made once in a run. */
-async function prepare(workshop, image) {
-  const known = workshop.known.get(image.name)
-  if (known !== undefined) return known
-  const context = join(root, 'build', 'images', image.name)
-  await makeContext(image, context)
-  const { version, base, args: given = {} } = workshop
-  const args = { VERSION: version, ...given }
-  const below = []
-  if (image.parent === undefined) {
-    const release = image.release === 'host' ? hostRelease() : image.release
-    below.push(base, release)
-    if (image.parts?.includes('worker') && !isBuiltInImage()) args.WORKER_PACKAGES = await workerPackages(context)
-  } else {
-    below.push((await prepare(workshop, imageNamed(image.parent))).hash)
-  }
-  for (const name of image.takes ?? [])
-    args[`TAKES_${name.toUpperCase()}`] = (await prepare(workshop, imageNamed(name))).exact
-  const hash = await contextHash(context, [...below, JSON.stringify(args)])
-  const repository = `localhost/nestri/${image.name}`
-  const prepared = { context, args, hash, ref: `${repository}:${version}`, exact: `${repository}:${hash}`, repository }
-  workshop.known.set(image.name, prepared)
-  return prepared
-}
-
 function archiveOf(workshop, image, hash) {
   return join(workshop.folder, `${image.name}-${hash}.tar`)
 }
 
 /** Makes the engine have the image, and returns what it is known by. */
 export async function ensureImage(workshop, image) {
-  const prepared = await prepare(workshop, image)
-  const { engine, progress } = workshop
-  const { hash, ref, exact } = prepared
-  const log = `image-${image.name}`
+  const { engine } = workshop
+  const build = await planImage(workshop, image)
+  const { hash, exact } = build
+  const ref = refOf(workshop, image)
   const archive = archiveOf(workshop, image, hash)
-  if (workshop.fresh !== true || workshop.known.get(image.name).isFresh) {
-    if (!(await hasImage(engine, exact)) && existsSync(archive)) {
-      await loadImage(engine, archive, log)
-      await tagImage(engine, ref, exact)
-    }
-    if (await hasImage(engine, exact)) {
-      await tagImage(engine, exact, ref)
-      return prepared
-    }
+  if (workshop.fresh !== true && existsSync(archive) && !(await hasImage(engine, exact))) {
+    await loadImage(engine, archive, build.log)
+    await tagImage(engine, ref, exact)
   }
-  const from = await baseOf(workshop, image)
-  for (const name of image.takes ?? []) await ensureImage(workshop, imageNamed(name))
-  progress.start(`image ${image.name}`)
+  await ensureBuild(workshop, build)
+  await tagImage(engine, exact, ref)
+  return { hash, ref, exact }
+}
+
+function refOf({ version }, { name }) {
+  return `localhost/nestri/${name}:${version}`
+}
+
+/**
+ * Runs a build and those that it needs, unless the engine has their results.
+ * @param {import('./plan.mjs').Build} build
+ */
+async function ensureBuild(workshop, build) {
+  const { engine, progress, built } = workshop
+  const { exact, base } = build
+  const fresh = workshop.fresh === true
+  if (built.has(exact) || (!fresh && (await hasImage(engine, exact)))) return
+  const BASE = typeof base === 'string' ? await debianBase(workshop, base) : base.exact
+  for (const other of [base, ...build.copies]) if (typeof other !== 'string') await ensureBuild(workshop, other)
+  progress.start(build.title)
   try {
-    await buildImage(engine, {
-      context: prepared.context,
-      tags: [exact, ref],
-      args: { ...prepared.args, ...(from === undefined ? {} : { BASE: from }) },
-      log,
-      fresh: workshop.fresh === true,
-      onLine: (line) => {
-        const status = buildStatus(line)
-        if (status !== undefined) progress.update(status)
-      },
-    })
+    const onLine = (line) => {
+      const status = buildStatus(line)
+      if (status !== undefined) progress.update(status)
+    }
+    await buildImage(engine, { ...build, tags: [exact], args: { ...build.args, BASE }, fresh, onLine })
   } catch (error) {
     progress.end('failed')
     throw error
   }
   progress.end('built')
-  prepared.isFresh = true
-  await removeOldBuilds(engine, prepared.repository, hash)
-  return prepared
-}
-
-async function baseOf(workshop, image) {
-  if (image.parent !== undefined) return (await ensureImage(workshop, imageNamed(image.parent))).exact
-  return await debianBase(workshop, image.release === 'host' ? hostRelease() : image.release)
+  built.add(exact)
+  await removeOldBuilds(engine, build.repository, build.hash)
 }
 
 /**
@@ -200,8 +174,8 @@ export async function debianBase(workshop, release) {
 
 async function ensureArchive(workshop, image) {
   const startedMs = Date.now()
-  const prepared = await prepare(workshop, image)
-  const { hash, ref } = prepared
+  const { hash } = await planImage(workshop, image)
+  const ref = refOf(workshop, image)
   const archive = archiveOf(workshop, image, hash)
   const isCached =
     workshop.fresh !== true && (await readIfThere(`${archive}.whole`)) !== undefined && existsSync(archive)

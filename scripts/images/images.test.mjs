@@ -51,6 +51,15 @@ test('each image has a Containerfile, is built on another one or on Debian, and 
   }
 })
 
+test('no Containerfile copies our code into a layer that stays, because the build adds it on top', () => {
+  for (const { name } of images) {
+    const lastStage = readFileSync(join(root, 'images', name, 'Containerfile'), 'utf8')
+      .split(/^FROM /m)
+      .at(-1)
+    assert.doesNotMatch(lastStage, /^COPY (code|npm)\/|^RUN .*\/opt\/nestri\/\w+\/(dist|native)|VERSION/m, name)
+  }
+})
+
 test('an image comes after what it is built on', () => {
   assert.deepEqual(
     lineage('runner-steam').map(({ name }) => name),

@@ -6,7 +6,7 @@ import { cp, mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { hostRelease } from '../../images/base.mjs'
 import { imageNamed, lineage } from '../../images/catalog.mjs'
-import { copyPayload, makeContext, settle } from '../../images/context.mjs'
+import { copyCode, copyNativeSources, copyNode, makeNativeContext, settle } from '../../images/context.mjs'
 import { buildImage, copyFromImage, removeOldBuilds } from '../../images/engine.mjs'
 import { debianBase, openWorkshop } from '../../images/ensure.mjs'
 import { SetupError } from '../../setup/errors.mjs'
@@ -60,19 +60,15 @@ export async function buildDebs(releases, folder, options) {
 }
 
 async function makeContexts() {
-  const { name, what } = imageNamed('runner-base')
-  await makeContext({ name, what, parts: ['native'] }, NATIVE_CONTEXT)
+  await makeNativeContext(imageNamed('runner-base'), NATIVE_CONTEXT)
   const source = join(CONTEXT, 'source')
   await rm(CONTEXT, { recursive: true, force: true })
   await cp(join(HERE, 'Containerfile'), join(CONTEXT, 'Containerfile'))
   for (const part of ['debian', 'files']) await cp(join(HERE, part), join(source, part), { recursive: true })
-  await copyPayload({ parts: ['worker', 'gateway-native'] }, CONTEXT)
-  for (const image of lineage('nestri')) {
-    const parts = (image.parts ?? []).filter((part) => !['native', 'gateway-native', 'worker'].includes(part))
-    await copyPayload({ ...image, parts }, source)
-  }
-  // It has the commands for a cluster.
-  await copyPayload({ workspace: 'operator' }, source)
+  await copyNativeSources(['worker', 'gateway-native'], CONTEXT)
+  await copyNode(join(source, 'root'))
+  // The operator has the commands for a cluster.
+  for (const image of [...lineage('nestri'), imageNamed('operator')]) await copyCode(image, join(source, 'root'))
   const documents = join(source, 'files/usr/share/doc/nestri')
   for (const path of ['README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs'])
     await cp(join(root, path), join(documents, path), { recursive: true })
@@ -100,7 +96,7 @@ async function buildOne(workshop, release, file) {
   /** @param {string} line */
   const onLine = (line) => progress.update(line.trim().slice(0, 60))
   const common = { log: `deb-${release}`, onLine, fresh: workshop.fresh === true }
-  await buildImage(engine, { ...common, context: NATIVE_CONTEXT, target: 'addon', tags: [ADDON], args: { BASE } })
+  await buildImage(engine, { ...common, context: NATIVE_CONTEXT, tags: [ADDON], args: { BASE } })
   await buildImage(engine, { ...common, context: CONTEXT, tags: [`${repository}:latest`], args: { BASE, ADDON } })
   await copyFromImage(engine, `${repository}:latest`, '/nestri.deb', file)
   await removeOldBuilds(engine, repository, 'latest')

@@ -108,6 +108,7 @@ export async function installChart({ helm, kubectl }: Clients, options: Installa
 /** The chart's settings for images; a flavor that has none here keeps what the chart says. */
 function imageValues(images: ImageRefs): string[] {
   return Object.entries(images).map(([name, ref]) => {
+    if (name === 'runner-roms') return `images.roms=${ref}`
     const flavor = /^runner-(.+)$/.exec(name)?.[1]?.replace(/^common$/, 'custom')
     return flavor === undefined ? `images.${name}=${ref}` : `images.runners.${flavor}=${ref}`
   })
