@@ -198,3 +198,22 @@ test('revocation and removal by the operator hold after a crash of a relay that 
   const old = await relay.keys.sign(inviteClaims('revoked', 'player'))
   assert.equal(await refused(relay, 'revoked', { token: old }), 'ERR_TOKEN_GENERATION')
 })
+
+test('the link of a room that was deleted and applied again waits for its runner, and the old runner stays out', async () => {
+  const room = 'applied-again'
+  await update(origin, room, {})
+  const oldToken = await origin.keys.sign(runnerClaims(room))
+  using old = startPublisher({ url: origin.url, room, token: oldToken })
+  await old.flowing()
+  assert.equal((await asOperator(origin, 'POST', `/api/rooms/${room}/close`)).status, 200)
+  const token = await origin.keys.sign(inviteClaims(room, 'player'))
+  assert.equal(await refused(origin, room, { token }), 'ERR_ROOM_CLOSED')
+
+  await update(origin, room, { uid: 'second' })
+  using viewer = await join(origin, room)
+  assert.equal((await viewer.message('room-state')).state, 'waiting')
+  using straggler = startPublisher({ url: origin.url, room, token: oldToken })
+  assert.equal((await straggler.message('error')).code, 'ERR_ROOM_TAKEN')
+  using _runner = await publish(origin, room, { uid: 'second' })
+  await viewer.playing()
+})

@@ -79,6 +79,7 @@ export class RoomLocations implements Disposable {
 
   /** @throws {NestriError} ERR_RELAY_FULL and what Room.join throws */
   join(name: string, viewer: RoomViewer, claim: ViewerGrant['claim']): ViewerRoom {
+    this.#forgetIfReplaced(name)
     const local = this.#rooms.get(name) ?? this.#open(name)
     enter(local, viewer, claim)
     return local
@@ -127,6 +128,13 @@ export class RoomLocations implements Disposable {
     clearInterval(this.#timer)
     this.#unwatch?.()
     for (const local of this.all) this.#remove(local)
+  }
+
+  /** A closed room gives way to a new NestriRoom of its name, whose access record keeps the old runner out. */
+  #forgetIfReplaced(name: string): void {
+    const room = this.carriedHere(name)
+    const { managed, uid } = this.#options.access.get(name)
+    if (room?.life.phase.state === 'ended' && managed && uid !== room.life.uid) this.#remove(room)
   }
 
   /** A relay that missed the higher epoch would let an old runner in. */
