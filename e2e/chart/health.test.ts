@@ -35,8 +35,8 @@ describe('health', { skip: !LONG && 'its judge is compiled for npm run verify:lo
     ]),
   ) as { data: Record<string, string> }
 
-  async function verdicts(name: string): Promise<string> {
-    const object = JSON.parse(await kubectl.run(['get', name, '-o', 'json'])) as { kind: string }
+  async function verdicts(name: string, change = (text: string): string => text): Promise<string> {
+    const object = JSON.parse(change(await kubectl.run(['get', name, '-o', 'json']))) as { kind: string }
     const flux = healthCheckExprs.find(({ kind }) => kind === object.kind)
     const lua = argo.data[`resource.customizations.health.nestri.io_${object.kind}`]
     return execFileSync(judge, { input: JSON.stringify({ object, flux, lua }), encoding: 'utf8' })
@@ -82,6 +82,15 @@ describe('health', { skip: !LONG && 'its judge is compiled for npm run verify:lo
       await becomes(name, /^Failed Failed Degraded: .*nestri-portal-people/)
     await apply('NestriGame', 'refused', { title: 'Repaired', room: {} })
     await becomes('ng/refused', HEALTHY)
+  })
+
+  test('a collection whose scanner cannot start has failed, and one that scans is in progress', async () => {
+    await apply('NestriCollection', 'roms', { existingClaim: 'missing' })
+    await becomes('ncol/roms', /^InProgress Failed Degraded: .*(scanner|volume)/)
+    // No scanner runs here, so these two are the operator's status with another answer.
+    const answering = (status: string) => (text: string) => text.replace('"status": "False"', `"status": "${status}"`)
+    assert.match(await verdicts('ncol/roms', answering('Unknown')), /^InProgress InProgress Progressing/)
+    assert.match(await verdicts('ncol/roms', answering('True')), HEALTHY)
   })
 
   test('a relay is in progress without a ready pod, and has failed without its image', async () => {

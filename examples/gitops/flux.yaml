@@ -1,4 +1,4 @@
-# Syncs relays, rooms and games from the folder nestri of your repository, and judges their health (docs/gitops.md).
+# Syncs Nestri's objects from the folder nestri of your repository, and judges their health (docs/gitops.md).
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata:
@@ -24,4 +24,8 @@ spec:
     - apiVersion: nestri.io/v1alpha1
       kind: NestriGame
       failed: status.?conditions.orValue([]).exists(c, c.type == 'Stalled' && c.status == 'True')
+      current: status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
+    - apiVersion: nestri.io/v1alpha1
+      kind: NestriCollection
+      failed: status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'False')
       current: status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
