@@ -12,7 +12,7 @@ import { stringify } from 'yaml'
 import { COVER_ANNOTATION, coverObject } from '../api/collection.ts'
 import { GAMES } from '../api/game.ts'
 import type { NestriCollectionSpec } from '../api/nestri-collection.gen.ts'
-import { smallCover } from './covers.ts'
+import { smallCover, withUsableCovers } from './covers.ts'
 import { gameName, gameSpec } from './game-spec.ts'
 import { lostOverrideText } from './rules.ts'
 import { isEmpty, problemLines, selectRoms, soughtText } from './selection.ts'
@@ -44,7 +44,7 @@ export async function writeKustomization(
   const index = join(output, INDEX)
   if (!(await readFile(index, 'utf8').catch(() => head)).startsWith(head.trimEnd()))
     throw new Error(`${index} was not written for the collection ${name}; choose another --output`)
-  const { listing, covers } = await soundScan(options)
+  const { listing, covers } = withUsableCovers(await soundScan(options))
   if (listing.lostPath !== undefined) throw new Error(lostOverrideText(listing.lostPath))
   const overrides = new Overrides(spec.overrides, spec.groups)
   const isOffered = (rom: VolumeRom): boolean => overrides.of(rom).audience !== null

@@ -13,7 +13,7 @@ import { hashOf, messageOf, untilAborted } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import * as v from 'valibot'
 import { SCANNER_PORT } from '../api/collection.ts'
-import { smallCover } from './covers.ts'
+import { smallCover, withUsableCovers } from './covers.ts'
 
 /** After this time the answer is 202, so that a slow volume never holds up the operator. */
 const ANSWER_MS = 3_000
@@ -89,7 +89,8 @@ class Scanner {
     const last = this.#last
     if (last?.request === request && performance.now() - last.atMs < FULL_SCAN_MS && !(await last.hasChanged()))
       return last
-    const { listing, ...scan } = await scanVolume(this.#volume, v.parse(scanRequest, JSON.parse(request)), last)
+    const asked = v.parse(scanRequest, JSON.parse(request))
+    const { listing, ...scan } = withUsableCovers(await scanVolume(this.#volume, asked, last))
     const body = JSON.stringify(listing)
     return { ...scan, request, body, etag: `"${hash('sha256', body)}"`, atMs: performance.now() }
   }

@@ -27,8 +27,15 @@ export { Sampler, shortHash } from './roms/samples.ts'
 export { SharedRoms } from './roms/shared-roms.ts'
 export type { Approval, Restriction } from './roms/shared-roms.ts'
 export { IMAGE_CORES } from './volume/image-cores.ts'
-export { MAX_INVENTORY, PC_SYSTEM, scanRequest, volumeListing, volumeRom } from './volume/listing.ts'
-export type { GameFiles, InventoryGame, ScanRequest, VolumeListing, VolumeRom } from './volume/listing.ts'
+export { MAX_INVENTORY, MAX_PROBLEMS, PC_SYSTEM, scanRequest, volumeListing, volumeRom } from './volume/listing.ts'
+export type {
+  ClosedFolders,
+  GameFiles,
+  InventoryGame,
+  ScanRequest,
+  VolumeListing,
+  VolumeRom,
+} from './volume/listing.ts'
 export { isRestriction, keysUpFrom, mountedFolders, Overrides, ownPaths, pathKey } from './volume/overrides.ts'
 export { scanVolume, unusedLine } from './volume/scan-volume.ts'
 export type { VolumeScan } from './volume/scan-volume.ts'

@@ -15,6 +15,8 @@ export const MAX_LISTED = 10_000
 export const MAX_INVENTORY = 25_000
 /** The system of a PC game, whose path is its folder. */
 export const PC_SYSTEM = 'PC'
+/** Each costs a container in the pod that checks them. */
+export const MAX_CLOSED_GROUPS = 4
 export const MAX_PROBLEMS = 50
 export const MAX_PROBLEM_CHARS = 500
 /** A room takes 512 paths of 1,024 characters, with the mount point and a core. */
@@ -57,6 +59,18 @@ export interface VolumeRom extends GameFiles {
   pc?: { launch?: PcLaunch | undefined; candidate?: string | undefined } | undefined
 }
 
+/** Folders with the same owner, group and mode, which other users may not pass. */
+export interface ClosedFolders {
+  /** Owner, group and mode, for comparing. */
+  rights: string
+  /** The highest first. The volume's root is empty. */
+  folders: string[]
+  /** An entry of the first folder. */
+  sample: string
+  /** The paths of the games that mount something through one of them. */
+  games: string[]
+}
+
 export interface VolumeListing {
   /** Without hidden ones. Playable ones come first. */
   roms: VolumeRom[]
@@ -76,6 +90,8 @@ export interface VolumeListing {
    * they lead through a link.
    */
   linked?: string[] | undefined
+  /** A scanner of 0.2.0 does not give them. */
+  closed?: ClosedFolders[] | undefined
   /** False if the volume changed during the scan, which may then have missed files. */
   isSettled: boolean
   problems: string[]
@@ -111,6 +127,9 @@ const path = v.pipe(
   v.regex(/^[^\p{Cc}\ufffd]*$/u, 'a file name has a control character, or is not UTF-8'),
   v.check((one) => one.split('/').every((name) => !['', '.', '..'].includes(name)), 'it needs more than its own files'),
 )
+
+/** A path from the volume's root that a pod can mount. */
+export const mountablePath: v.GenericSchema<string> = path
 
 /** These are only compared, and never mounted. */
 const names = v.array(v.string())
@@ -167,6 +186,12 @@ export const volumeListing: v.GenericSchema<unknown, VolumeListing> = v.object({
     v.object({ games: v.pipe(v.array(inventoryGame), v.maxLength(MAX_INVENTORY)), missing: names }),
   ),
   linked: v.optional(names),
+  closed: v.optional(
+    v.pipe(
+      v.array(v.object({ rights: text(40), folders: names, sample: path, games: names })),
+      v.maxLength(MAX_CLOSED_GROUPS),
+    ),
+  ),
   isSettled: v.boolean(),
   problems: v.pipe(v.array(text(MAX_PROBLEM_CHARS)), v.maxLength(MAX_PROBLEMS)),
 })

@@ -24,6 +24,7 @@ import type { Rom } from '../roms/rom.ts'
 import { Sampler } from '../roms/samples.ts'
 import { Systems } from '../roms/systems.ts'
 import { tilesOf } from '../roms/tiles.ts'
+import { findClosedFolders } from './closed-folders.ts'
 import { IMAGE_CORES } from './image-cores.ts'
 import { gameFilesIn, missingAmong, sampleGames } from './inventory.ts'
 import type { Tile } from './inventory.ts'
@@ -85,6 +86,7 @@ export async function scanVolume(
     inventory,
     linked: found.linked,
     unreadable: [...new Set([...found.unreadable, ...disk.unreadable])].map((folder) => relative(root, folder)),
+    closed: await findClosedFolders(root, roms, request),
     isSettled: !(await isStale()),
     problems: problems.slice(0, MAX_PROBLEMS).map((problem) => problemText(problem, root)),
   }
