@@ -55,7 +55,7 @@ export interface CollectionStatusConditionsItem {
   type: string
   /** Whether it holds. */
   status: 'True' | 'False' | 'Unknown'
-  /** For Ready: Listed, Scanning, VolumeUnavailable, VolumeEmpty, ScannerFailed, OverrideLost or GamesRefused. For Complete: Complete, Problems or LimitReached. Range: at most 1024 characters. */
+  /** For Ready: Listed, Scanning, VolumeUnavailable, VolumeEmpty, ScannerFailed, MountDenied, OverrideLost or GamesRefused. For Complete: Complete, Problems or LimitReached. Range: at most 1024 characters. */
   reason: string
   /** The cause, and what to do. Range: at most 32768 characters. */
   message?: string

@@ -142,7 +142,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     ),
     LibraryUnavailable: fault(
       'the games volume, PersistentVolumeClaim {claim}, cannot be mounted: {detail}',
-      'Check that its server is on, has the files, and admits node {node}.',
+      'Check that its server is on, has the files, and admits node {node}. If a subPath fails on a share with root_squash, its root needs chmod o+rx, and the folders above the game o+x.',
     ),
     SaveVolumeUnavailable: fault(
       'the volume for saved games, PersistentVolumeClaim {claim}, cannot be mounted: {detail}',

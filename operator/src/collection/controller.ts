@@ -15,6 +15,7 @@ import type { KubeObject, Pod } from '../kube/objects.ts'
 import { namedBy } from '../library/informers.ts'
 import type { LibraryOptions } from '../library/informers.ts'
 import { EMPTY_LEDGER, ledgerName, readLedger, writeLedger } from './ledger.ts'
+import { withMountsChecked } from './mount-check.ts'
 import { planGames } from './plan.ts'
 import type { Plan, PlanInput } from './plan.ts'
 import { CollectionRules } from './rules.ts'
@@ -109,7 +110,8 @@ async function planPass(pass: Pass, scanner: CollectionScanner): Promise<{ readi
   if (stored instanceof Error) return withoutLedger(stored)
   const ledger = stored ?? (rules.needsLedger ? EMPTY_LEDGER : undefined)
   const pods = informers.pods.byIndex(COLLECTION_LABEL, keyText(keyOf(collection)))
-  const reading = await scanner.read({ ...pass, pods, request: rules.scanRequest(ledger) })
+  const scannerPass = { ...pass, pods, request: rules.scanRequest(ledger) }
+  const reading = await withMountsChecked(scannerPass, await scanner.read(scannerPass))
   const plan = planWith({ listing: reading.found?.listing, ledger })
   if (ledger === undefined) return { reading, plan }
   return await writeLedger(pass, plan.ledger, stored).then(() => ({ reading, plan }), withoutLedger)

@@ -19,6 +19,7 @@ import { podWarning } from '../kube/pod-events.ts'
 import { HOLDS_BACKUPS, isBackupClaim } from '../room/state/backup-claim.ts'
 import type { RoomConfig } from '../room/state/config.ts'
 import { isTerminal } from '../room/state/observed.ts'
+import { isMountCheck } from './mount-check-pod.ts'
 import { withProgramsInDoubt } from './programs.ts'
 import { fetchListing } from './scanner-client.ts'
 import type { Scanned, ScannerAddress } from './scanner-client.ts'
@@ -37,7 +38,7 @@ const MAX_PODS = 3
 export interface ScannerPass {
   collection: Collection
   request: ScanRequest
-  /** Its scanners in the cache. */
+  /** Its scanners and its mount check in the cache. */
   pods: readonly Pod[]
   client: KubeClient
   config: RoomConfig
@@ -47,7 +48,7 @@ export interface ScannerPass {
 
 /** It has neither field while the pod starts or scans. */
 export interface Reading {
-  found?: { listing: VolumeListing; address: ScannerAddress }
+  found?: { listing: VolumeListing; address: ScannerAddress; node: string | undefined }
   fault?: Finding
 }
 
@@ -65,7 +66,7 @@ export class CollectionScanner {
     const waitedMs = clock.unixMs() - this.#waiting.sinceMs
     const address = addressOf(pod)
     if (address === undefined) return await whyNotReady(pass, pod, waitedMs)
-    const reading = await this.#ask(pass, address)
+    const reading = await this.#ask(pass, address, pod.spec?.nodeName)
     if (reading.found !== undefined) this.#waiting = undefined
     else if (waitedMs > (reading.fault ? REMOUNT_AFTER_MS : LONGEST_SCAN_MS))
       await client.delete(resources.pods, keyOf(pod), { signal })
@@ -73,13 +74,13 @@ export class CollectionScanner {
     return fault('VolumeUnavailable', `reading ${volumeOf(pass)} takes more than a minute; its server is slow or off`)
   }
 
-  async #ask(pass: ScannerPass, address: ScannerAddress): Promise<Reading> {
+  async #ask(pass: ScannerPass, address: ScannerAddress, node: string | undefined): Promise<Reading> {
     try {
       const scanned = await fetchListing(address, pass.request, this.#last, pass.signal)
       if (scanned === undefined) return {}
       this.#last = scanned
       const { listing } = scanned
-      if (!isEmpty(listing)) return { found: { listing, address } }
+      if (!isEmpty(listing)) return { found: { listing, address, node } }
       const { problems, unreadable } = withProgramsInDoubt(listing, pass.request)
       const example = pass.request.programsPath ? join(pass.request.programsPath, 'GAME') : 'roms/gb'
       const [cause = `check that the share is mounted, and has folders like ${example}`] = problems
@@ -104,7 +105,8 @@ async function ensurePod({ collection, pods, client, config, signal }: ScannerPa
     !isRefused && isStaying(pod) && !isTerminal(pod) && pod.metadata.annotations?.[DIGEST_ANNOTATION] === digest
   const labelSelector = `${MANAGED_BY_SELECTOR},${COLLECTION_LABEL}=${name}`
   // The cache may not have our last pod yet.
-  const all = pods.some(isCurrent) ? pods : await client.list(resources.pods, { namespace, labelSelector, signal })
+  const known = pods.some(isCurrent) ? pods : await client.list(resources.pods, { namespace, labelSelector, signal })
+  const all = known.filter((pod) => !isMountCheck(pod))
   const current = all.find(isCurrent)
   for (const pod of all)
     if (pod !== current && isStaying(pod)) await client.delete(resources.pods, keyOf(pod), { signal })

@@ -153,7 +153,7 @@ spec:
                     properties:
                       type: {type: string, maxLength: 316, description: Ready or Complete.}
                       status: {type: string, enum: ["True", "False", Unknown], description: Whether it holds.}
-                      reason: {type: string, minLength: 1, maxLength: 1024, description: "For Ready: Listed, Scanning, VolumeUnavailable, VolumeEmpty, ScannerFailed, OverrideLost or GamesRefused. For Complete: Complete, Problems or LimitReached."}
+                      reason: {type: string, minLength: 1, maxLength: 1024, description: "For Ready: Listed, Scanning, VolumeUnavailable, VolumeEmpty, ScannerFailed, MountDenied, OverrideLost or GamesRefused. For Complete: Complete, Problems or LimitReached."}
                       message: {type: string, maxLength: 32768, description: "The cause, and what to do."}
                       lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}
                       observedGeneration: {type: integer, format: int64, minimum: 0, description: Generation of the spec that it is about.}
