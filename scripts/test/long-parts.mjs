@@ -177,7 +177,20 @@ export const parts = [
     name: 'nas',
     group: 'library',
     what: 'the recipe of docs/nas.md, and what people read when a game cannot start',
-    commands: [program('images.mjs', 'runner-retroarch')],
+    commands: [program('images.mjs', 'runner-roms')],
+  },
+  {
+    name: 'squashed-share',
+    group: 'library',
+    what: 'a share that squashes root is named before Play, and plays after the chmod',
+    commands: [program('images.mjs', 'runner-roms')],
+  },
+  { name: 'old-cpu', group: 'library', what: 'collections are listed on an emulated CPU without x86-64-v2' },
+  {
+    name: 'scheduled-backup',
+    group: 'library',
+    what: 'a CronJob backs up a cordoned node, and alerts when its claim is full',
+    commands: [program('images.mjs', 'runner-roms')],
   },
   {
     name: 'library-pause',
@@ -328,6 +341,16 @@ export const parts = [
     group: 'cluster',
     what: 'builds the images of the first release',
     commands: [program('released-images.mjs')],
+  },
+  {
+    name: 'image-packages',
+    what: "apt resolves every image's packages for amd64 and arm64",
+    commands: [program('checks/image-packages.mjs')],
+  },
+  {
+    name: 'image-layers',
+    what: 'a change to our code replaces only the top layer, and runner-roms plays each core',
+    commands: [program('checks/image-layers.mjs'), program('images.mjs', '--test', 'runner-roms')],
   },
   {
     name: 'upgrade-page',
