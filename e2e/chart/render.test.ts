@@ -320,19 +320,19 @@ for (const program of HELMS) {
 
     test("the ROM image, the helpers' resources, the name servers' port and the backups' claim reach the operator", async () => {
       const set = [
-        'images.registry=example.org/n,images.tag=1,images.roms=runner-roms,prepull.flavors={roms}',
+        'images.registry=example.org/n,images.tag=v1,images.roms=runner-roms,prepull.flavors={roms}',
         'helperPods.resources.requests.cpu=50m,helperPods.resources.limits.cpu=1,networkPolicy.dnsPort=8053',
         'backup.existingClaim=vault,operator.watchNamespaces={games}',
       ]
       const objects = await render(helm, { set })
       assert.partialDeepStrictEqual(Object.fromEntries(operatorEnv(objects)), {
-        NESTRI_ROM_IMAGE: 'example.org/n/runner-roms:1',
+        NESTRI_ROM_IMAGE: 'example.org/n/runner-roms:v1',
         NESTRI_HELPER_RESOURCES: 'limits.cpu=1,requests.cpu=50m',
         NESTRI_DNS_PORT: '8053',
         NESTRI_BACKUP_CLAIM: 'games/vault',
       })
       const prepull = JSON.stringify(objects.find(({ kind }) => kind === 'DaemonSet'))
-      assert.match(prepull, /runner-roms:1".*"requests":\{"cpu":"50m","memory":"4Mi"\}/)
+      assert.match(prepull, /runner-roms:v1".*"requests":\{"cpu":"50m","memory":"4Mi"\}/)
       const whole = await render(helm, { set: ['images.roms=example.org/mine:2'] })
       assert.equal(operatorEnv(whole).get('NESTRI_ROM_IMAGE'), 'example.org/mine:2')
     })

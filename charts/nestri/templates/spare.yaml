@@ -49,7 +49,7 @@ spec:
       tolerations: {{ toJson $tolerations }}
       {{- $packing := list }}
       {{- range list (dict "nestri.io/gpu" "true") $own }}
-      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "namespaceSelector" dict "labelSelector" (dict "matchLabels" .) }}
+      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "namespaceSelector" dict "labelSelector" (dict "matchLabels" . "matchExpressions" (list (dict "key" "nestri.io/new-home" "operator" "DoesNotExist"))) }}
       {{- $packing = append $packing (dict "weight" 100 "podAffinityTerm" $term) }}
       {{- end }}
       {{- $packed := dict "podAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" $packing) }}

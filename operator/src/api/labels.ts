@@ -22,6 +22,8 @@ export const INSTANCE_LABEL = 'app.kubernetes.io/instance'
 export const EVICTION_LABEL = 'nestri.io/safe-to-evict'
 /** Label of runner pods with a GPU, by which they are packed. */
 export const GPU_LABEL = 'nestri.io/gpu'
+/** Label of those among them that are placed for a new home, and so take no part in packing. */
+export const NEW_HOME_LABEL = 'nestri.io/new-home'
 
 /** Annotations of runner pods: what was decided when the pod was made. */
 export const ANNOTATIONS = {

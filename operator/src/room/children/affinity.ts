@@ -2,7 +2,7 @@
 // Affinity of the runner pod: what the room says, the nodes that its image and its GPU need, and one preference. A new home
 // goes where there are fewest; else GPUs are packed or spread; else the runner goes to the node of its relay. Pure.
 
-import { GPU_LABEL } from '../../api/labels.ts'
+import { GPU_LABEL, NEW_HOME_LABEL } from '../../api/labels.ts'
 import { withArchitectures, withRequirements } from '../../api/pod-parts.ts'
 import type { Affinity } from '../../api/pod-parts.ts'
 import type { Room } from '../../api/room.ts'
@@ -46,7 +46,9 @@ export function affinityOf(pod: Placed): Affinity {
   }))
   if (forHome.length > 0) return preferring(required, 'nodeAffinity', forHome)
   if (gpu.kind !== 'none') {
-    const labelSelector = { matchLabels: { [GPU_LABEL]: 'true' } }
+    // The scheduler also applies this term in reverse, to later pods. It would outweigh their preference for a new home.
+    const matchExpressions = [{ key: NEW_HOME_LABEL, operator: 'DoesNotExist' }]
+    const labelSelector = { matchLabels: { [GPU_LABEL]: 'true' }, matchExpressions }
     const podAffinityTerm = { topologyKey: HOSTNAME_LABEL, labelSelector, namespaceSelector: {} }
     const kind = config.gpuPlacement === 'pack' ? 'podAffinity' : 'podAntiAffinity'
     return preferring(required, kind, [{ weight: GPU_PODS_WEIGHT, podAffinityTerm }])

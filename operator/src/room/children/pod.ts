@@ -7,7 +7,7 @@ import { NESTRI_ROOM_DEFAULT_SPEC, toStreamerEnv } from '@nestri/protocol'
 import { savesLimits } from '@nestri/protocol/library'
 import { parseAnnotation } from '../../api/annotations.ts'
 import { FRESH_LABEL, GAME_LABEL, SAVES_LIMITS_ANNOTATION } from '../../api/game.ts'
-import { ANNOTATIONS, EVICTION_LABEL, GPU_LABEL, relayRoomName, roomLabels } from '../../api/labels.ts'
+import { ANNOTATIONS, EVICTION_LABEL, GPU_LABEL, NEW_HOME_LABEL, relayRoomName, roomLabels } from '../../api/labels.ts'
 import { limitsOf, nodeSelectorOf, podAccount, podMetadata } from '../../api/pod-parts.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
@@ -121,10 +121,11 @@ function initContainersOf(pod: RunnerPod): object[] {
   return [...containers, { ...container({ ...pod, inputDevice: false }), ...TRIAL_PARTS, env }]
 }
 
-function podLabels({ room: { metadata, spec }, gpu }: RunnerPod): Record<string, string> {
+function podLabels({ room: { metadata, spec }, gpu, homeNodes }: RunnerPod): Record<string, string> {
   return {
     ...roomLabels(metadata.name),
     ...(gpu.kind !== 'none' && { [GPU_LABEL]: 'true' }),
+    ...(gpu.kind !== 'none' && Boolean(homeNodes?.preferred.length) && { [NEW_HOME_LABEL]: 'true' }),
     [EVICTION_LABEL]: String(spec.disruption.evictionSafe !== 'Never'),
     ...(spec.scheduling.queueName === '' ? {} : { 'kueue.x-k8s.io/queue-name': spec.scheduling.queueName }),
   }

@@ -47,6 +47,9 @@ spec:
             labelSelector:
               matchLabels:
                 nestri.io/gpu: "true"
+              matchExpressions:
+                - key: nestri.io/new-home
+                  operator: DoesNotExist
             namespaceSelector: {}
   securityContext:
     runAsNonRoot: true
