@@ -80,7 +80,7 @@ function CloseDialog({ onClose }: { onClose: () => void }): VNode {
           <Button first onClick={onClose}>
             Cancel
           </Button>
-          <Button kind="danger">Close</Button>
+          <Button kind="danger">Close the library</Button>
         </div>
       </Form>
     </Dialog>
