@@ -22,7 +22,7 @@ export interface PowerCutScene {
 }
 
 /** Walks until the bar is elsewhere and in full view, and returns that picture. */
-async function walk(page: Page): Promise<number[]> {
+export async function walk(page: Page): Promise<number[]> {
   const still = async (): Promise<number[] | undefined> => {
     const first = await look(page)
     await page.waitForTimeout(STILL_MS)
@@ -55,6 +55,10 @@ export async function walkAndPause(
 export async function continuesAt({ page, game }: PowerCutScene, position: number[]): Promise<void> {
   await play(page, game, false)
   await sees(page, /The last session was interrupted\. The game continues from .*\d:\d\d/)
+  await showsPosition(page, position)
+}
+
+export async function showsPosition(page: Page, position: number[]): Promise<void> {
   await until('the same position', async () => difference(position, await look(page)) < SHARE.same)
 }
 
