@@ -37,7 +37,7 @@ export interface BackupOptions {
   /** Makes a home in use a line of the outcome instead of a warning. */
   allowsInUse?: boolean | undefined
   /** Called for each volume that has been read, while its pod still runs. It must not throw. */
-  onVolume?: (claim: string, shell: Shell) => Promise<void>
+  onVolume?: (claim: PersistentVolumeClaim, shell: Shell) => Promise<void>
   onChecked?: (checked: Checked) => void
 }
 
@@ -121,7 +121,7 @@ async function* filesOfClaim(
       yield chunk
     }
     if (hasChanged || (node ?? (await usersNode()))) manifest.inUse.push(name)
-    await onVolume?.(name, volume.shell)
+    await onVolume?.(claim, volume.shell)
   } catch (cause) {
     // One lost node must not prevent all backups. But half a volume cannot be taken out of the stream again.
     if (hasBegun || signal.aborted) throw new Error(`${name}: ${messageOf(cause)}`, { cause })

@@ -6,10 +6,10 @@ import { existsSync } from 'node:fs'
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncFolder } from '@nestri/homes/backup'
-import type { Checked } from '@nestri/homes/backup'
 import { replaceFile } from '@nestri/runtime'
 import * as v from 'valibot'
 import { copySchema, nextBackup, olderBackups } from './retention.ts'
+import type { Written } from './retention.ts'
 
 const INDEX_SUFFIX = '.json'
 /** gzip ends with the CRC-32 and length of its contents (RFC 1952). */
@@ -52,7 +52,7 @@ export class BackupFolder {
    * @param write stores a backup under this path, and returns the result of its check
    * @throws what `write` does. The folder is then as before
    */
-  async add(nowMs: number, write: (file: string) => Promise<Checked>): Promise<StoredBackup & { emptied: string[] }> {
+  async add(nowMs: number, write: (file: string) => Promise<Written>): Promise<StoredBackup & { emptied: string[] }> {
     const [draft, indexDraft] = [join(this.#drafts, 'backup.tar.gz'), join(this.#drafts, 'index')]
     try {
       await mkdir(this.#drafts, { recursive: true })

@@ -8,8 +8,11 @@ import { nextBackup, olderBackups } from './retention.ts'
 import type { Backup } from './retention.ts'
 
 const HOMES = ['ada', 'bob', 'cy']
-/** What a backup finds of a home. `emptied` loses all files first, and `replayed` has new ones under the old names. */
-const EVENTS = ['whole', 'inUse', 'unreadable', 'missing', 'emptied', 'replayed'] as const
+/**
+ * What a backup finds of a home. `emptied` loses all files first, and `replayed` has new ones under the old names.
+ * `replaced` is the same on a new volume, so the old saves are gone.
+ */
+const EVENTS = ['whole', 'inUse', 'unreadable', 'missing', 'emptied', 'replayed', 'replaced'] as const
 type Event = (typeof EVENTS)[number]
 
 /** The truth about one night, of which retention sees only the files. */
@@ -21,7 +24,7 @@ class World {
   backups: Night[] = []
   readonly nights: Night[] = []
   /** By home: how often it has lost its saves, and the time of each file. */
-  readonly #homes = new Map(HOMES.map((name) => [name, { life: 0, files: new Map<string, number>() }]))
+  readonly #homes = new Map(HOMES.map((name) => [name, { life: 0, volume: 0, files: new Map<string, number>() }]))
 
   night(events: readonly Event[], keep: number, fileCount = 3): void {
     const now = this.nights.length
@@ -33,15 +36,18 @@ class World {
     } as unknown as Inventory
     const checked: Checked = { files: new HomeFiles(), inventory }
     const homes: Night['homes'] = new Map()
+    const volumes = new Map<string, string>()
     for (const [at, [name, home]] of [...this.#homes].entries()) {
       const event = events[at] ?? 'whole'
       if (event === 'missing') continue
+      if (event === 'replaced') Object.assign(home, { life: home.life + 1, volume: home.volume + 1, files: new Map() })
       if (event === 'emptied') {
         if (home.files.size > 0) home.life++
         home.files.clear()
       } else if (home.files.size === 0) for (let file = 0; file < fileCount; file++) home.files.set(`f${file}`, now)
       else for (const file of event === 'replayed' ? home.files.keys() : ['f0']) home.files.set(file, now)
       const part = `homes/${name}`
+      volumes.set(part, `pv-${home.volume}`)
       inventory.parts.set(part, { members: 1, bytes: 0n })
       checked.files.add({ path: part, type: 'Directory' } as Member)
       for (const [file, mtime] of home.files)
@@ -50,7 +56,7 @@ class World {
       if (event === 'unreadable') inventory.unreadFiles.set(part, 1)
       homes.set(name, { life: home.life, isWhole: event !== 'inUse' && event !== 'unreadable' })
     }
-    const night = { ...nextBackup(this.backups, checked), homes }
+    const night = { ...nextBackup(this.backups, { ...checked, volumes }), homes }
     this.nights.push(night)
     this.backups.push(night)
     const removed = olderBackups(this.backups, keep).filter(({ neededFor }) => neededFor.length === 0)

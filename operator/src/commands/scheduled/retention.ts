@@ -10,8 +10,10 @@ import { partOf } from '../backup/format.ts'
 export const copySchema = v.object({
   /** The folder in the backup, such as `homes/ada`. */
   part: v.string(),
-  /** The number of the first backup after the home was last emptied. Copies with another one have other saves. */
+  /** The number of the first backup after the home was last emptied or replaced. Copies with another one have other saves. */
   since: v.number(),
+  /** The name of its PersistentVolume. */
+  volume: v.optional(v.string()),
   isInUse: v.boolean(),
   /** How many files and folders are missing from the copy. */
   unread: v.number(),
@@ -27,17 +29,26 @@ export interface Backup {
   copies: HomeCopy[]
 }
 
+/** A checked backup, with the name of each part's PersistentVolume. */
+export type Written = Checked & { volumes?: ReadonlyMap<string, string | undefined> }
+
 /** Describes a new backup, which follows the `earlier` ones, and names the parts that were emptied since. */
-export function nextBackup(earlier: readonly Backup[], { files, inventory }: Checked): Backup & { emptied: string[] } {
+export function nextBackup(
+  earlier: readonly Backup[],
+  { files, inventory, volumes }: Written,
+): Backup & { emptied: string[] } {
   const oldestFirst = earlier.toSorted((a, b) => a.number - b.number)
   const number = (oldestFirst.at(-1)?.number ?? 0) + 1
   const newest = new Map(oldestFirst.flatMap(({ copies }) => copies.map((copy) => [copy.part, copy] as const)))
   const inUse = new Set(inventory.inUse.map(partOf))
   const parts = [...inventory.parts.keys()]
   const emptied = parts.filter((part) => files.isEmptiedSince(part, newest.get(part)?.sample ?? []))
+  // On a new volume, one session may recreate most paths of a small home, but not its saves.
+  const isNew = (part: string): boolean => emptied.includes(part) || newest.get(part)?.volume !== volumes?.get(part)
   const copies = parts.map((part) => ({
     part,
-    since: emptied.includes(part) ? number : (newest.get(part)?.since ?? number),
+    since: isNew(part) ? number : (newest.get(part)?.since ?? number),
+    volume: volumes?.get(part),
     isInUse: inUse.has(part),
     unread: (inventory.unreadFiles.get(part) ?? 0) + Number(inventory.tooDeep.has(part)),
     sample: files.sampleOf(part),

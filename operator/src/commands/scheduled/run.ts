@@ -15,6 +15,7 @@ import { findCluster } from '../../kube/kube-config.ts'
 import { createKube } from '../../kube/kube.ts'
 import { keyOf } from '../../kube/objects.ts'
 import { backUp } from '../backup/back-up.ts'
+import { partOf } from '../backup/format.ts'
 import { backupClaimsIn, CLAIMS, isOfOperator, VOLUMES } from '../backup/kinds.ts'
 import { reasonOf, say } from '../backup/report.ts'
 import { usedRatio } from '../backup/volume-files.ts'
@@ -92,6 +93,7 @@ async function checkClaim({ kube, namespace, signal }: Connection, name: string)
 
 async function addBackup(connection: Connection, folder: BackupFolder): Promise<BackupSummary> {
   const opened = new Map<string, number | undefined>()
+  const volumes = new Map<string, string | undefined>()
   let unread: string[] = []
   const backup = await folder.add(Date.now(), async (target) => {
     const checked = Promise.withResolvers<Checked>()
@@ -100,12 +102,15 @@ async function addBackup(connection: Connection, folder: BackupFolder): Promise<
       reserve: new Reserve(undefined),
       image: undefined,
       allowsInUse: true,
-      onVolume: async (claim, shell) => void opened.set(claim, await usedRatio(shell).catch(() => undefined)),
+      onVolume: async ({ metadata, spec }, shell) => {
+        volumes.set(partOf(metadata.name), spec?.volumeName)
+        opened.set(metadata.name, await usedRatio(shell).catch(() => undefined))
+      },
       onChecked: checked.resolve,
     })
     for (const line of [...lines, ...warnings.map((warning) => `Warning: ${warning}`)]) say(line)
     unread = (await checked.promise).inventory.unread
-    return await checked.promise
+    return { ...(await checked.promise), volumes }
   })
   for (const part of backup.emptied) say(`Warning: ${part} has been emptied since its last backup, which stays.`)
   say(`Wrote ${backup.name} (${formatBytes(backup.bytes)}), and read it back.`)
