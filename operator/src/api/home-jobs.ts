@@ -10,8 +10,8 @@ import { HOME_LABEL, MANAGED_BY } from './labels.ts'
 
 export const REQUESTS_ANNOTATION = 'nestri.io/home-requests'
 export const ANSWERS_ANNOTATION = 'nestri.io/home-answers'
-/** On a relay: the volumes of its library's deleted homes, whose files are gone. */
-export const ERASED_ANNOTATION = 'nestri.io/erased-volumes'
+/** On a relay: the uids of its library's deleted homes, whose files are gone. A volume may be used again. */
+export const ERASED_ANNOTATION = 'nestri.io/erased-claims'
 /** The detail of a waiting answer that may take long. */
 export const ERASING = 'their files are being erased'
 export const HOME_JOB_PORT = 8090
@@ -63,8 +63,8 @@ export function answerIn(document: KubeObject | undefined, id: string): HomeAnsw
   return parseAnnotation(answers, document?.metadata.annotations?.[ANSWERS_ANNOTATION])?.find((one) => one.id === id)
 }
 
-/** The names in a relay's ERASED_ANNOTATION. */
-export function erasedVolumes({ metadata }: KubeObject): string[] {
+/** The uids in a relay's ERASED_ANNOTATION. */
+export function erasedClaims({ metadata }: KubeObject): string[] {
   return parseAnnotation(v.array(v.string()), metadata.annotations?.[ERASED_ANNOTATION]) ?? []
 }
 

@@ -2,7 +2,7 @@
 // Deletes a home for good. A pod first erases its files, because a volume may outlive its claim: by the policy Retain,
 // or in a provisioner's archive.
 
-import { ERASED_ANNOTATION, erasedVolumes, ERASING } from '../api/home-jobs.ts'
+import { ERASED_ANNOTATION, erasedClaims, ERASING } from '../api/home-jobs.ts'
 import type { HomeAnswer } from '../api/home-jobs.ts'
 import { RELAYS } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
@@ -12,7 +12,7 @@ import type { LibraryOptions } from './informers.ts'
 
 /** Shorter than the portal waits for an answer. */
 const START_WITHIN_MS = 120_000
-const MAX_ERASED_VOLUMES = 200
+const MAX_ERASED_CLAIMS = 200
 
 type Pass = Pick<LibraryOptions, 'client' | 'clock'> & { relay: Relay; signal: AbortSignal }
 type Answer = Omit<HomeAnswer, 'id'>
@@ -46,7 +46,12 @@ export async function followErasure(pass: Pass, claim: PersistentVolumeClaim, po
   const waitedMs = pass.clock.unixMs() - Date.parse(pod.metadata.creationTimestamp ?? '')
   if (phase === 'Running' || (phase !== 'Failed' && waitedMs < START_WITHIN_MS))
     return { state: 'waiting', detail: ERASING }
-  return await withoutErasure(pass, claim, faultOf(pod))
+  return await withoutErasure(
+    pass,
+    claim,
+    faultOf(pod),
+    phase === 'Failed' ? 'may be erased in part' : 'is not deleted',
+  )
 }
 
 function faultOf({ status: { phase, containerStatuses = [], conditions = [] } = {} }: Pod): string {
@@ -59,20 +64,28 @@ function faultOf({ status: { phase, containerStatuses = [], conditions = [] } = 
  * Deletes a home that cannot be erased, as on a dead node, provided that Kubernetes then deletes the volume.
  * @throws otherwise
  */
-export async function withoutErasure(pass: Pass, claim: PersistentVolumeClaim, cause: string): Promise<Answer> {
+export async function withoutErasure(
+  pass: Pass,
+  claim: PersistentVolumeClaim,
+  cause: string,
+  outcome = 'is not deleted',
+): Promise<Answer> {
   const name = claim.spec?.volumeName ?? ''
   const volume = await pass.client.get(resources.persistentVolumes, { namespace: '', name }, pass.signal)
   if (volume === undefined || volume.spec?.persistentVolumeReclaimPolicy === 'Delete')
     return await deleteClaim(pass, claim)
   const { namespace, name: claimName } = claim.metadata
   throw new Error(
-    `the home is not deleted, because files would stay in the volume ${name}. To give it up anyway, run: kubectl delete pvc ${claimName} -n ${namespace}. The cause: ${cause.trim()}`,
+    `the home ${outcome}, and files would stay in the volume ${name}. To give it up anyway, run: kubectl delete pvc ${claimName} -n ${namespace}. The cause: ${cause.trim()}`,
   )
 }
 
 /** So that the status does not offer to bind the empty volume again. */
-async function noteErased({ client, relay, signal }: Pass, { spec }: PersistentVolumeClaim): Promise<void> {
-  const names = [...new Set([...erasedVolumes(relay), spec?.volumeName])].slice(-MAX_ERASED_VOLUMES)
-  const metadata = { annotations: { [ERASED_ANNOTATION]: JSON.stringify(names) } }
+async function noteErased(
+  { client, relay, signal }: Pass,
+  { metadata: { uid } }: PersistentVolumeClaim,
+): Promise<void> {
+  const uids = [...new Set([...erasedClaims(relay), uid])].slice(-MAX_ERASED_CLAIMS)
+  const metadata = { annotations: { [ERASED_ANNOTATION]: JSON.stringify(uids) } }
   await client.mergePatch(RELAYS, keyOf(relay), { metadata }, signal)
 }

@@ -8,7 +8,7 @@ import { DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import { createLogger, hashOf, waitFor } from '@nestri/runtime'
 import { conditionOf } from '../../src/api/conditions.ts'
 import { GAMES } from '../../src/api/game.ts'
-import { answerIn, erasedVolumes, REQUESTS_ANNOTATION } from '../../src/api/home-jobs.ts'
+import { answerIn, erasedClaims, REQUESTS_ANNOTATION } from '../../src/api/home-jobs.ts'
 import { RELAYS } from '../../src/api/relay.ts'
 import { ROOMS } from '../../src/api/room.ts'
 import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
@@ -262,9 +262,10 @@ test("a deleted home's files are erased before its claim goes, or the host hears
       return found?.state !== 'waiting' && found
     })
     assert.deepEqual([answer.state, await isKept()], [outcome, outcome === 'refused'])
-    if (outcome === 'refused') assert.match(answer.detail, /files would stay in the volume stuck/)
+    const noted = erasedClaims((await client.get(RELAYS, key('main'))) ?? assert.fail())
+    assert.equal(noted.includes(claimUid ?? ''), phase === 'Succeeded')
+    if (outcome === 'refused') assert.match(answer.detail, /erased in part, and files would stay in the volume stuck/)
   }
-  assert.deepEqual(erasedVolumes((await client.get(RELAYS, key('main'))) ?? assert.fail()), ['erased'])
   await client.mergePatch(resources.configMaps, sessions, {
     metadata: { annotations: { [REQUESTS_ANNOTATION]: null } },
   })

@@ -9,7 +9,7 @@ import { volumeChecks } from './volumes.ts'
 const volume = (name: string, claim: string, { namespace = 'games', phase = 'Released', policy = 'Retain' } = {}) =>
   ({
     metadata: { name },
-    spec: { claimRef: { namespace, name: claim }, persistentVolumeReclaimPolicy: policy },
+    spec: { claimRef: { namespace, name: claim, uid: `${claim}-uid` }, persistentVolumeReclaimPolicy: policy },
     status: { phase },
   }) as PersistentVolume
 const claim = (name: string, volumeName: string) =>
@@ -25,7 +25,7 @@ test("names each released volume of the namespace, with a command that fits its 
     volume('foreign', 'ada-home', { namespace: 'other' }),
     volume('leaving', 'di-home', { policy: 'Delete' }),
   ]
-  const relay = { metadata: { annotations: { [ERASED_ANNOTATION]: '["old-cy"]' } } } as unknown as Relay
+  const relay = { metadata: { annotations: { [ERASED_ANNOTATION]: '["cy-home-uid"]' } } } as unknown as Relay
   const checks = volumeChecks('games', { volumes, claims: [claim('nas', 'share'), claim('bo-home', 'new-bo')] }, [
     relay,
   ])

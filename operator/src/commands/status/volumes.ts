@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names the retained volumes of a namespace's deleted claims, with the command that binds each again. Pure.
 
-import { erasedVolumes } from '../../api/home-jobs.ts'
+import { erasedClaims } from '../../api/home-jobs.ts'
 import type { Relay } from '../../api/relay.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kube/objects.ts'
 import type { Check } from './check.ts'
@@ -21,7 +21,7 @@ export function volumeChecks(
   { volumes, claims }: ObservedStorage,
   relays: readonly Relay[],
 ): Check[] {
-  const erased = new Set(relays.flatMap(erasedVolumes))
+  const erased = new Set(relays.flatMap(erasedClaims))
   const released = volumes.filter(
     ({ metadata, spec, status }) =>
       status?.phase === 'Released' &&
@@ -29,9 +29,10 @@ export function volumeChecks(
       spec.persistentVolumeReclaimPolicy === 'Retain' &&
       metadata.deletionTimestamp === undefined,
   )
-  const empty = released.map(({ metadata }) => metadata.name).filter((name) => erased.has(name))
+  const isErased = ({ spec }: PersistentVolume): boolean => erased.has(spec?.claimRef?.uid ?? '')
+  const empty = released.filter(isErased).map(({ metadata }) => metadata.name)
   const checks = released
-    .filter(({ metadata }) => !erased.has(metadata.name))
+    .filter((volume) => !isErased(volume))
     .map((volume) =>
       releasedCheck(
         volume,
