@@ -185,7 +185,8 @@ async function ensureArchive(workshop, image) {
     // People run the image by its name, which the engine may have lost or given to another build.
     if (workshop.engine.name !== 'buildah') await ensureImage(workshop, image)
   } else {
-    await ensureImage(workshop, image)
+    // People build their own images on the parents, by name. Each costs only its layer of code.
+    for (const one of lineage(image.name)) await ensureImage(workshop, one)
     workshop.progress.start(`archive of ${image.name}`)
     await saveImage(workshop.engine, ref, archive, `image-${image.name}`)
     await writeFile(`${archive}.whole`, `${ref}\n`)
