@@ -112,9 +112,8 @@ test("the README's commands lead from an empty cluster to a GPU room, a link and
       .filter((block) => block.language === language)
       .map(({ text }) => text)
       .join('')
-  const [install = '', apply = '', list = '', link = '', monitor = '', ...more] = commandsOfBlock(textOf('sh')).filter(
-    (command) => /^(helm|kubectl) /.test(command),
-  )
+  const commands = commandsOfBlock(textOf('sh')).filter((command) => /^(helm|kubectl) /.test(command))
+  const [install = '', apply = '', link = '', applyGpuRoom = '', list = '', monitor = '', ...more] = commands
   assert.deepEqual(more, [])
 
   await using api = await startApiServer()
@@ -124,7 +123,7 @@ test("the README's commands lead from an empty cluster to a GPU room, a link and
 
   assert.match(await shell(install), /STATUS: deployed/)
   for (const plural of ['nestrirooms', 'nestrirelays']) await waitEstablished(api, `${plural}.nestri.io`)
-  await shell(apply)
+  for (const command of [apply, applyGpuRoom]) await shell(command)
   const stored = await api.request('GET', `/apis/nestri.io/v1alpha1/namespaces/${NAMESPACE}/nestrirooms/racer`)
   assert.partialDeepStrictEqual(stored.json, objectsOf(textOf('yaml'))[0])
 

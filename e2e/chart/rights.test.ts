@@ -28,8 +28,8 @@ const ALL_USED_WITHIN_MS = 90_000
 const GUARDED_OWNERS = '--enable-admission-plugins=OwnerReferencesPermissionEnforcement'
 /** Rights that this plugin looks for: no request ever uses them, and without them others are refused. */
 const ASKED_BY_PLUGIN = ['nestrirooms', 'nestrirelays'].map((plural) => `update nestri.io/${plural}/finalizers`)
-/** The scenario has no home that is bound to another node. */
-const OUTSIDE_THE_SCENARIO = ['get persistentvolumes']
+/** The scenario has no home that is bound to another node, and may end before a helper pod is made. */
+const OUTSIDE_THE_SCENARIO = ['get persistentvolumes', 'list limitranges']
 
 interface Mode {
   title: string

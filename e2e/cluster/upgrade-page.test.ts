@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands of docs/upgrading.md upgrade the latest release while a friend plays.
 
-import { describeUpgrade } from '../support/cluster/upgrade-page.ts'
+import { describeUpgrade } from './upgrade-journey.ts'
 
 describeUpgrade('--reset-then-reuse-values')

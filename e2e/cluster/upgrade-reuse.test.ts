@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands of docs/upgrading.md also work with --reuse-values, which has none of the new chart's defaults.
 
-import { describeUpgrade } from '../support/cluster/upgrade-page.ts'
+import { describeUpgrade } from './upgrade-journey.ts'
 
 describeUpgrade('--reuse-values')

@@ -167,7 +167,10 @@ test('a local home is created on a GPU node, and one that is elsewhere is named 
 async function provision(claim: string): Promise<void> {
   const { uid, node } = await eventually(async () => {
     const { metadata } = await games.get('PersistentVolumeClaim', claim)
-    return { uid: metadata.uid, node: metadata.annotations?.['volume.kubernetes.io/selected-node'] ?? assert.fail(claim) }
+    return {
+      uid: metadata.uid,
+      node: metadata.annotations?.['volume.kubernetes.io/selected-node'] ?? assert.fail(claim),
+    }
   })
   const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }]
   const spec = {

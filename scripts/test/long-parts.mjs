@@ -66,6 +66,7 @@ function withRows(part) {
 }
 
 const onNodes = (name, what) => ({ name: `nodes-${name}`, group: 'nodes', what: `on three nodes: ${what}` })
+const withRoms = (name, what) => ({ name, group: 'library', what, commands: [program('images.mjs', 'runner-roms')] })
 const asService = (name, what) => ({ name: `service-${name}`, group: 'service', what: `with a real systemd: ${what}` })
 
 /** @type {Part[]} */
@@ -173,25 +174,10 @@ export const parts = [
     what: 'a ROM continues after its pod is killed, and from a backup of its pause',
     commands: [program('images.mjs', 'runner-retroarch')],
   },
-  {
-    name: 'nas',
-    group: 'library',
-    what: 'the recipe of docs/nas.md, and what people read when a game cannot start',
-    commands: [program('images.mjs', 'runner-roms')],
-  },
-  {
-    name: 'squashed-share',
-    group: 'library',
-    what: 'a share that squashes root is named before Play, and plays after the chmod',
-    commands: [program('images.mjs', 'runner-roms')],
-  },
+  withRoms('nas', 'the recipe of docs/nas.md, and what people read when a game cannot start'),
+  withRoms('squashed-share', 'a share that squashes root is named before Play'),
   { name: 'old-cpu', group: 'library', what: 'collections are listed on an emulated CPU without x86-64-v2' },
-  {
-    name: 'scheduled-backup',
-    group: 'library',
-    what: 'a CronJob backs up a cordoned node, and alerts when its claim is full',
-    commands: [program('images.mjs', 'runner-roms')],
-  },
+  withRoms('scheduled-backup', 'a CronJob backs up a cordoned node, and alerts'),
   {
     name: 'library-pause',
     group: 'library',
