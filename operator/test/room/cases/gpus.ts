@@ -71,6 +71,7 @@ test("the runner's reason for drawing on the CPU reaches the condition and the l
   assert.match(condition(plan, 'GPUUsed').message ?? '', /on the CPU: nvidia-drm is not loaded\. Check/)
   assert.deepEqual(statusOf(stored(plan, what.room)), {
     step: 'ready',
+    gpuResource: 'nvidia.com/gpu',
     graphics: {
       encoder: 'nvh264enc',
       encoderType: 'hardware',
