@@ -64,13 +64,13 @@ async function reaches(reason: string): Promise<void> {
   await kubectl.run(['wait', 'ncol/roms', ...HERE, wanted, '--timeout=150s'], { timeoutMs: 160_000 })
 }
 
-async function gameCalled(title: string): Promise<string> {
-  const jsonPath = `{.items[?(@.spec.title=="${title}")].metadata.name}`
+async function gameOf(system: string): Promise<string> {
+  const jsonPath = `{.items[?(@.spec.system=="${system}")].metadata.name}`
   return await kubectl.run(['get', 'ng', ...HERE, '-o', `jsonpath=${jsonPath}`])
 }
 
-async function isRefused(title: string): Promise<void> {
-  const game = await gameCalled(title)
+async function isRefused(system: string): Promise<void> {
+  const game = await gameOf(system)
   await host.goto(urlOf(host, `?game=${game}`))
   await sees(host, /permissions keep the cluster from mounting it/)
   assert.notEqual((await command(host, 'play', { game })).code, undefined)
@@ -78,8 +78,8 @@ async function isRefused(title: string): Promise<void> {
 }
 
 /** Plays a game, which must see nothing but its own file. */
-async function plays(title: string, colour: string, file: string): Promise<void> {
-  await play(host, await gameCalled(title))
+async function plays(system: string, colour: string, file: string): Promise<void> {
+  await play(host, await gameOf(system))
   await shows(host, colour)
   assert.equal(await site.inHome('host', 'find /games -type f'), `/games/${file}`)
   assert.equal(await site.inHome('host', 'ls /usr/bin/wine /usr/lib/*/libLLVM* 2>/dev/null | wc -l'), '0')
@@ -91,14 +91,14 @@ step('the collection names the folders and the command, and nobody is offered Pl
   await kubectl.applyObjects(LIBRARY_NAMESPACE, ...collectionObjects('e2e-squashed', MOUNTED))
   await reaches('MountDenied')
   assert.match(await ofCollection(`${READY}.message}`), /^2 games cannot start.*its root, ROMs, ROMs\/gb, .*chmod o\+x/)
-  await isRefused('Cave')
+  await isRefused('Game Boy')
 })
 
 step('with root mapped to the user 1000, the same folders are no problem', async () => {
   await writeFile(`${exported}.mapped`, '')
   await reaches('Listed')
   assert.equal(await ofCollection('{.status.problems[*]}'), '')
-  await plays('Cave', 'light', 'ROMs/gb/Cave.gb')
+  await plays('Game Boy', 'light', 'ROMs/gb/Cave.gb')
 })
 
 step('a root that others may pass but not read is named too', async () => {
@@ -115,12 +115,12 @@ step('one closed folder costs only its games, and the command of the status cure
     async () => (await ofCollection(`${READY}.message}`)).startsWith('1 game cannot'),
     90_000,
   )
-  await isRefused('Red')
-  await plays('Cave', 'light', 'ROMs/gb/Cave.gb')
+  await isRefused('PC Engine')
+  await plays('Game Boy', 'light', 'ROMs/gb/Cave.gb')
 
   await onServer((await ofCollection(`${READY}.message}`)).split('in the shared folder: ')[1] ?? 'false')
   await reaches('Listed')
-  await plays('Red', 'red', "ROMs/pcengine/Ada's $(cards)/Red.pce")
+  await plays('PC Engine', 'red', "ROMs/pcengine/Ada's $(cards)/Red.pce")
   assert.doesNotMatch(await kubectl.run(['get', 'pods', ...HERE]), /mount-check/)
 })
 
@@ -137,6 +137,6 @@ step('a closed BIOS folder stops the disc that needs it', async () => {
   assert.match(await ofCollection(`${READY}.message}`), /^1 game cannot start.*: chmod o\+x bios$/)
   await onServer('chmod o+x bios')
   await reaches('Listed')
-  await play(host, await gameCalled('Saga'))
+  await play(host, await gameOf('PlayStation'))
   await shows(host, 'red')
 })
