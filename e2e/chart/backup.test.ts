@@ -28,7 +28,10 @@ const ON = [
 const OURS = { 'app.kubernetes.io/managed-by': 'nestri-operator' }
 
 // No controller runs that would remove this plugin's finalizers.
-const api = await startApiServer({ flags: ['--disable-admission-plugins=StorageObjectInUseProtection'] })
+const api = await startApiServer({
+  audit: 'Metadata',
+  flags: ['--disable-admission-plugins=StorageObjectInUseProtection'],
+})
 after(async () => await api.stop())
 await applyCrds(api, `${ROOT}crds`)
 const helm = await helmFor(api)
@@ -167,6 +170,32 @@ test("a dead node's homes are skipped at once, and named by the status but not b
   const newest = join(folder, files().at(-1) ?? '')
   await ends(nestri('restore', newest, '--home', 'ada'), 1, /the home ada was unreadable .* Nothing was changed/)
   await kubectl('delete', 'pvc/ada-home', 'pvc/bob-home')
+})
+
+test('a backup waits for its quota, and gives a home up when its node dies meanwhile', async () => {
+  const setStatus = async (name: string, status: object) =>
+    await kubectl('patch', name, '--subresource=status', '--type=merge', '-p', JSON.stringify({ status }))
+  const hard = { pods: '1' }
+  const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } }
+  await create(account, object('ResourceQuota', 'one', { hard }), ...localClaim('cy-home', 'dead', 'Retain', OURS))
+  await setStatus('quota/one', { hard, used: hard })
+  await setStatus('node/dead', { conditions: [{ type: 'Ready', status: 'True' }] })
+  const run = nestri('backup', 'manual.tar.gz', '--allow-in-use')
+  const isRefused = async () =>
+    (await api.auditEvents()).some(
+      ({ verb, objectRef, responseStatus }) =>
+        verb === 'create' && objectRef?.resource === 'pods' && responseStatus?.code === 403,
+    )
+  await waitFor(isRefused, { what: 'the refusal', deadlineMs: 60_000, everyMs: 200 })
+  await setStatus('quota/one', { used: { pods: '0' } })
+  await waitFor(async () => (await kubectl('get', 'pods', '-o', 'name')) !== '', {
+    what: 'the pod',
+    deadlineMs: 60_000,
+    everyMs: 200,
+  })
+  await setStatus('node/dead', { conditions: [{ type: 'Ready', status: 'Unknown' }] })
+  await ends(run, 2, /cy-home is NOT in the backup: its node dead is not ready/)
+  await kubectl('delete', 'pvc/cy-home', 'quota/one')
 })
 
 test('a failed run removes nothing and is reported until the next one succeeds, which keeps the newest two', async () => {
