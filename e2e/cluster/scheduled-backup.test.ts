@@ -202,9 +202,18 @@ stage('its file comes out of the retained volume, and restores the deleted names
   assert.match(await field(`namespace/${NAMESPACE}`, '.metadata'), /"example.org\/team":"games".*restricted/)
   await scheduledRun()
   assert.deepEqual([(await backups()).length, (await backups())[0]], [2, FILE])
-  await until('the library', async () => (await nestri('status')).status === 0, 120_000)
+  await until(
+    'the library',
+    async () =>
+      await ada.evaluate(async () => (await fetch('portal/events?poll=1').catch(() => undefined))?.ok ?? false),
+  )
   await play(ada)
   assert.equal(await site.inHome('ada', 'cat save; echo level 1 >save'), 'level 9')
+})
+
+step('the status of the restored namespace has no fault, and names the newest backup', async (t) => {
+  if (!isOnTrack) return t.skip('an earlier step failed')
+  await ends(nestri('status'), 0, /^ {2}backup +the newest is /m)
 })
 
 stage('one home is restored while another person plays, and nothing else changes', async () => {
