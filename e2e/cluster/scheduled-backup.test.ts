@@ -9,7 +9,6 @@ import { ensureTools, startPrometheus } from '@nestri/cluster'
 import type { Page } from 'playwright-core'
 import { blocksOf } from '../chart/document.ts'
 import { ends, NESTRI, startCommand } from '../support/cluster/command.ts'
-import { enforcePolicies } from '../support/cluster/policies.ts'
 import { install, openSuite, OPERATOR_NAMESPACE, runLocal, step } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
 import { LIBRARY_NAMESPACE as NAMESPACE, openClusterSite } from '../support/library/cluster.ts'
@@ -60,7 +59,6 @@ stack.defer(async () => {
   await kubectl('delete', 'pv', VOLUME, '--ignore-not-found')
   await onNode(`umount -l ${SHARE}; rmdir ${SHARE}`)
 })
-stack.use(await enforcePolicies(cluster, suite.kubeconfig))
 const doom = gameObject('doom', 'Doom')
 const { room } = doom.spec as { room: { session: object } }
 const resources = { requests: { cpu: '50m', memory: '128Mi' }, limits: { memory: '1Gi' } }
