@@ -60,7 +60,8 @@ function checkOptions(command: string): void {
 /** The runner images that the rooms and collections of an example need. */
 function imagesOf(file: string): string[] {
   return objectsOf(readFileSync(`${ROOT}${file}`, 'utf8')).flatMap((object) => {
-    if (object.kind === 'NestriCollection') return 'runner-retroarch'
+    if (object.kind === 'NestriCollection')
+      return /roms: (\S+)/.exec(readFileSync(`${ROOT}examples/nas-values.yaml`, 'utf8'))?.[1] ?? 'runner-retroarch'
     const { flavor = 'demo' } = (object as { spec?: { flavor?: string } }).spec ?? {}
     return object.kind === 'NestriRoom' ? `runner-${flavor === 'custom' ? 'common' : flavor}` : []
   })

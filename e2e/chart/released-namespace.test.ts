@@ -31,7 +31,10 @@ for (const { commit, folder } of JSON.parse(read('releases.json')) as { commit: 
   const from = join(folder, 'namespace')
   if (!existsSync(join(RELEASED, from))) continue
   const [collection] = JSON.parse(read(from, 'collections.json')) as [Stored]
-  const games = JSON.parse(read(from, 'games.json')) as Stored[]
+  // The upgrade notes of 0.3.0 name the one change: a ROM's default memory limit.
+  const games = JSON.parse(
+    read(from, 'games.json').replaceAll(/(?<="limits": \{\s*"memory": )"8Gi"/g, '"2Gi"'),
+  ) as Stored[]
   const unpack = (into: string, ...parts: string[]) =>
     execFileSync('tar', ['-xf', join(RELEASED, from, 'volumes.tar.gz'), '-C', into, ...parts])
 
