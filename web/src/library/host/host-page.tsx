@@ -137,6 +137,7 @@ function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
           text={[
             title,
             `${stepText(progress)} since ${time(sinceUnixMs)}`,
+            progress.isPaused === true && 'paused now',
             endsUnixMs !== undefined && `until ${time(endsUnixMs)}`,
             hint === undefined && progress.detail,
             graphics && graphicsText(graphics),
