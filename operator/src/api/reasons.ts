@@ -109,7 +109,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     ),
     VolumeOnOtherNode: fault(
       'PersistentVolumeClaim {claim} can be used only on {nodes}, but {detail}',
-      'Bring that node back or give it a GPU, or move the saved games to another volume (docs/saves.md). The room then starts by itself.',
+      'Bring that node back, uncordon it or give it what it lacks, or move the saved games to another volume (docs/storage.md). The room then starts by itself.',
     ),
     SaveVolumeTerminating: fault(
       'PersistentVolumeClaim {claim} is being deleted',
