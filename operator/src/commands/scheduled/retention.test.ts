@@ -54,7 +54,7 @@ class World {
         checked.files.add({ path: `${part}/${file}`, type: 'File', mtime: `${mtime}`, lengthBytes: 1n } as Member)
       if (event === 'inUse') inventory.inUse.push(`${name}-home`)
       if (event === 'unreadable') inventory.unreadFiles.set(part, 1)
-      homes.set(name, { life: home.life, isWhole: event !== 'inUse' && event !== 'unreadable' })
+      homes.set(name, { life: home.life, isWhole: !['inUse', 'unreadable'].includes(event) })
     }
     const night = { ...nextBackup(this.backups, { ...checked, volumes }), homes }
     this.nights.push(night)
