@@ -37,7 +37,7 @@ test('states, resets, undo and kills never lose a position that the player has k
   const slot = fc.nat(1)
   const step = fc.oneof(
     fc.record({ action: fc.constantFrom('save' as const, 'load' as const), slot }),
-    fc.record({ action: fc.constantFrom('undo' as const, 'reset' as const, 'play' as const, 'kill' as const) }),
+    fc.record({ action: fc.constantFrom(...(['undo', 'undo-series', 'reset', 'play', 'kill'] as const)) }),
   )
   const steps = fc.array(step, { minLength: 6, maxLength: 14 })
   const property = fc.asyncProperty(steps, async (commands) => {
@@ -45,9 +45,14 @@ test('states, resets, undo and kills never lose a position that the player has k
     await using stack = new AsyncDisposableStack()
     let game = stack.use(await open(player))
     let now = await game.play()
-    const kept = new Map<number | 'undo', typeof now>()
+    const kept = new Map<number | 'undo' | 'undo-series', typeof now>()
+    const leave = (position: typeof now, to?: typeof now, isUndo = false) => {
+      kept.set('undo', position)
+      if (!kept.has('undo-series')) kept.set('undo-series', position)
+      else if (isUndo && to === kept.get('undo-series')) kept.delete('undo-series')
+    }
     for (const command of commands) {
-      const before = now
+      const before = { ...now }
       if (command.action === 'play') now = await game.play()
       else if (command.action === 'kill') {
         await game.kill()
@@ -59,24 +64,29 @@ test('states, resets, undo and kills never lose a position that the player has k
         kept.set(command.slot, now)
       } else if (command.action === 'reset') {
         await game.run({ action: 'reset' })
-        kept.set('undo', before)
+        leave(before)
         now = await game.play()
         assert.equal(now.boots, before.boots + 1)
       } else {
-        const wanted = kept.get('slot' in command ? command.slot : 'undo')
-        const done = game.run('slot' in command ? command : { action: 'undo' })
+        const wanted = kept.get('slot' in command ? command.slot : command.action)
+        const done = game.run('slot' in command ? command : { action: command.action })
         await (wanted === undefined ? assert.rejects(done, /No such file/) : done)
-        if (wanted !== undefined) kept.set('undo', before)
+        if (wanted !== undefined) leave(before, wanted, command.action !== 'load')
         now = wanted ?? before
       }
       // A look writes a checkpoint, which would hide a missing one from the next kill.
       if (commands[commands.indexOf(command) + 1]?.action !== 'kill') assert.deepEqual(await game.where(), now)
     }
   })
-  const actions = ['save', 'play', 'load', 'undo', 'kill', 'undo', 'reset', 'kill', 'undo'] as const
+  const actions = ['save', 'play', 'load', 'undo', 'kill', 'undo', 'reset', 'kill', 'undo', 'load'] as const
   const example = actions.map((action) => (action === 'save' || action === 'load' ? { action, slot: 0 } : { action }))
   const numRuns = process.env['NESTRI_TEST_LONG'] === '1' ? 40 : 2
-  await fc.assert(property, { seed: 80, numRuns, examples: [[example]], endOnFailure: true })
+  await fc.assert(property, {
+    seed: 80,
+    numRuns,
+    examples: [[[...example, { action: 'undo-series' }]]],
+    endOnFailure: true,
+  })
 })
 
 for (const isCompressed of [true, false]) {
@@ -149,6 +159,18 @@ test('whoever tries one state after another gets back to where they began', asyn
   }
 })
 
+test('a load more than two minutes after the last one begins a new series', async () => {
+  using player = new Player(EACH_FRAME.storesPosition)
+  await using game = await open(player)
+  await game.run({ action: 'save', slot: 0 })
+  await game.run({ action: 'load', slot: 0 })
+  const longAgo = new Date(Date.now() - 130_000)
+  for (const name of ['*.state.undo', '*.state.earlier']) fs.utimesSync(player.find(name), longAgo, longAgo)
+  const begun = await game.play()
+  for (const action of ['load', 'load', 'undo-series'] as const) await game.run({ action, slot: 0 })
+  assert.deepEqual(await game.where(), begun)
+})
+
 test("a load holds with run-ahead, and spares the battery save if RetroArch's setting says so", async () => {
   for (const settings of [
     { run_ahead_enabled: 'true', run_ahead_frames: '3', run_ahead_secondary_instance: 'false' },
@@ -158,10 +180,15 @@ test("a load holds with run-ahead, and spares the battery save if RetroArch's se
     await using game = await open(player)
     const saved = await game.play()
     await game.run({ action: 'save', slot: 0 })
+    let played = saved
     for (let load = 0; load < 4; load++) {
-      const played = await game.play()
+      played = await game.play()
       await game.run({ action: 'load', slot: 0 })
       assert.deepEqual(await game.where(), 'block_sram_overwrite' in settings ? played : saved)
     }
+    await game.play()
+    const later = await game.play()
+    await game.run({ action: 'undo' })
+    assert.deepEqual(await game.where(), 'block_sram_overwrite' in settings ? later : played)
   }
 })

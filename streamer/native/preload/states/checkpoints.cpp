@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -15,7 +16,8 @@ namespace {
 constexpr int64_t kSecondNs = 1'000'000'000;
 constexpr const char* kWritten = "written";
 constexpr const char* kUndoSlot = ".undo";
-/// The state before a series of changes. Whoever tries one state after another would otherwise lose it.
+/// The state before a series of changes, until the player returns to it. Whoever tries one state after another would
+/// otherwise lose it.
 constexpr const char* kEarlierSlot = ".earlier";
 constexpr int64_t kSeriesGapNs = 120 * kSecondNs;
 constexpr size_t kAutomaticSuffixBytes = sizeof ".auto" - 1;
@@ -25,8 +27,6 @@ constexpr size_t kAutomaticSuffixBytes = sizeof ".auto" - 1;
 pthread_mutex_t writing = PTHREAD_MUTEX_INITIALIZER;
 int64_t capturedNs = 0;
 int64_t checkpointNs = 0;
-/// A change before this time belongs to the series of the last one.
-int64_t seriesEndsNs = 0;
 /// That of the last capture.
 char automaticPath[PATH_MAX] = {};
 
@@ -102,17 +102,31 @@ const char* checkpoint() {
   return failure != nullptr ? failure : store(automaticPath, capture.before, backdateToCapture);
 }
 
-bool haveSameTime(const char* path, const char* other) {
-  struct stat first = {};
-  struct stat second = {};
-  return stat(path, &first) == 0 && stat(other, &second) == 0 && first.st_mtim.tv_sec == second.st_mtim.tv_sec &&
-         first.st_mtim.tv_nsec == second.st_mtim.tv_nsec;
+/// 0 if the slot has no file.
+int64_t savedAtNs(const char* slot) {
+  struct stat file = {};
+  return stat(SlotPath(slot).text, &file) == 0 ? (file.st_mtim.tv_sec * kSecondNs) + file.st_mtim.tv_nsec : 0;
 }
 
-/// Both files get the same time, by which the runner sees that they are the same state.
-const char* keepForUndo(const StateFile& state, bool isUndo) {
+/// What a change does to `kEarlierSlot`.
+enum class Series : uint8_t { begins, continues, ends };
+
+/// Only the files decide, so a series outlasts a restart.
+Series seriesOf(const char* slot) {
+  const int64_t earlierNs = savedAtNs(kEarlierSlot);
+  const int64_t undoNs = savedAtNs(kUndoSlot);
+  // Even an undo then leaves the player's real progress.
+  if (earlierNs == 0)
+    return Series::begins;
+  if (slot == kEarlierSlot || (slot == kUndoSlot && undoNs == earlierNs))
+    return Series::ends;
+  return slot == kUndoSlot || llabs(checkpointNs - undoNs) < kSeriesGapNs ? Series::continues : Series::begins;
+}
+
+/// Both files get the same time, which shows that they are the same state.
+const char* keepForUndo(const StateFile& state, Series series) {
   const char* const outcome =
-      isUndo || nowNs() < seriesEndsNs ? kWritten : store(SlotPath(kEarlierSlot).text, state, useCheckpointTime);
+      series == Series::begins ? store(SlotPath(kEarlierSlot).text, state, useCheckpointTime) : kWritten;
   return outcome == kWritten ? store(SlotPath(kUndoSlot).text, state, useCheckpointTime) : outcome;
 }
 
@@ -122,7 +136,7 @@ const char* changeGame(const char* slot, bool keepsBatterySave = false) {
   // A core may crash on a damaged state.
   if (const char* const outcome = checkpoint(); outcome != kWritten)
     return outcome;
-  const bool isUndoAlsoEarlier = haveSameTime(SlotPath(kUndoSlot).text, SlotPath(kEarlierSlot).text);
+  const Series series = seriesOf(slot);
   StateFile state;
   if (const int error = slot == nullptr ? 0 : state.read(SlotPath(slot).text); error != 0)
     return error == EBADMSG ? "the state is damaged" : strerrordesc_np(error);
@@ -132,15 +146,13 @@ const char* changeGame(const char* slot, bool keepsBatterySave = false) {
   change.resets = slot == nullptr;
   if (const char* const failure = apply(change))
     return failure;
-  const bool isUndo = slot == kUndoSlot || slot == kEarlierSlot;
-  const char* outcome = isUndo ? checkpoint() : kWritten;
+  const bool returns = series != Series::begins && (slot == kUndoSlot || slot == kEarlierSlot);
+  const char* outcome = returns ? checkpoint() : kWritten;
   if (outcome == kWritten)
-    outcome = keepForUndo(change.before, isUndo);
-  if (outcome == kWritten) {
-    // One undo within a series leads to a state that was only tried.
-    if (slot != kUndoSlot || isUndoAlsoEarlier)
-      seriesEndsNs = isUndo ? 0 : nowNs() + kSeriesGapNs;
-  } else {
+    outcome = keepForUndo(change.before, series);
+  if (outcome == kWritten && series == Series::ends)
+    unlink(SlotPath(kEarlierSlot).text);
+  if (outcome != kWritten) {
     Change back;
     back.toLoad = &change.before;
     apply(back);
@@ -171,8 +183,8 @@ const char* resetGame() {
   return changeGame(nullptr);
 }
 
-const char* undoChange(bool isWholeSeries) {
-  return changeGame(isWholeSeries ? kEarlierSlot : kUndoSlot);
+const char* undoChange(bool isWholeSeries, bool keepsBatterySave) {
+  return changeGame(isWholeSeries ? kEarlierSlot : kUndoSlot, keepsBatterySave);
 }
 
 int commitBatterySave(const char* path, Bytes content) {

@@ -23,7 +23,7 @@ const char* resetGame();
 
 /// Exchanges the present state and `NAME.state.undo`. With `isWholeSeries`, it loads `NAME.state.earlier` instead: the
 /// state before the loads and resets that followed each other within two minutes.
-const char* undoChange(bool isWholeSeries);
+const char* undoChange(bool isWholeSeries, bool keepsBatterySave);
 
 /// Writes a checkpoint and then the battery save, with the same modification time. Without a checkpoint, the battery
 /// save is the newer file.

@@ -56,12 +56,14 @@ export class Emulator {
         await this.#save(command.slot, command.picture)
         break
       case 'load':
-        await this.#load(command.slot)
+        await this.#restore('load', slotSuffix(command.slot))
         break
       case 'undo':
       case 'undo-series':
+        await this.#restore('undo', command.action === 'undo' ? 'last' : 'series')
+        break
       case 'reset':
-        await this.#do(command.action.replace('-', ' '))
+        await this.#do('reset')
         break
       case 'menu':
         await this.#do('press MENU_TOGGLE')
@@ -81,9 +83,9 @@ export class Emulator {
     game?.states.setPicture(slot, picture)
   }
 
-  async #load(slot: number): Promise<void> {
+  async #restore(request: 'load' | 'undo', which: string): Promise<void> {
     const keepsSave = new RetroArchConfig(this.#env).get('block_sram_overwrite') === 'true'
-    await this.#do(`${keepsSave ? 'load-keeping-save' : 'load'} ${slotSuffix(slot)}`)
+    await this.#do(`${request}${keepsSave ? '-keeping-save' : ''} ${which}`)
   }
 
   async #do(request: string): Promise<void> {
