@@ -38,10 +38,17 @@ test("keeps a player's bindings, also a default key that is bound again before a
   assert.deepEqual(read('reset', 'player1_analog_dpad_mode', 'load_state', 'save_state'), ['f12', '2', 'f4', 'nul'])
 })
 
-test('keeps all hotkeys behind a key that enables them', (t) => {
-  const { read, start } = openHome(t, { input_enable_hotkey: 'alt' })
-  start()
-  assert.deepEqual(read('reset'), ['h'])
+test('keeps all hotkeys behind a key that enables them, and warns if F1 alone does not open the menu', (t) => {
+  for (const [key, value, reset] of [
+    ['input_enable_hotkey', 'alt', 'h'],
+    ['input_menu_toggle', 'tab', 'nul'],
+  ] as const) {
+    const { config, read } = openHome(t, { [key]: value })
+    const warnings: string[] = []
+    fitRetroArchInput(['retroarch'], { HOME: config().home }, (text) => warnings.push(text))
+    assert.deepEqual(read('reset'), [reset])
+    assert.match(warnings.join(), /^a gamepad cannot open RetroArch's menu/)
+  }
 })
 
 test('unbinds the hotkeys of the Flatpak', (t) => {
@@ -112,6 +119,9 @@ test("a gamepad gets the menu's key only where its own hotkeys are off", () => {
   )
   for (const command of ['supertux2', 'retroarch -c own.cfg', 'retroarch --config=own.cfg'])
     assert.equal(keyOf(command), undefined)
+  assert.equal(retroArchMenuKey(['sh', '-c', 'exec retroarch -c own.cfg'], 'retroarch'), undefined)
+  for (const rom of ['/roms/Super -C.nes', '/roms/a -c d/b.nes', '/retroarch/a --config b.nes'])
+    assert.equal(retroArchMenuKey(['retroarch', '-L', 'nestopia', rom]), 59)
 })
 
 test("a wrapper of the flavor retroarch gets the same, and a linked folder of overrides does not keep the menu's buttons", (t) => {

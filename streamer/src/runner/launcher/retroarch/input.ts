@@ -72,7 +72,12 @@ export function fitRetroArchInput(
     }
   }
   // Without the menu's key, the gamepad's own hotkeys are the only way to the menu.
-  apply((config) => setGamepadHotkeysOff(config, retroArchMenuKey(command, flavor) !== undefined))
+  const hasMenuKey = retroArchMenuKey(command, flavor) !== undefined
+  apply((config) => {
+    if (hasMenuKey && !opensMenuByF1(config))
+      warn("a gamepad cannot open RetroArch's menu. Put the menu on F1, and leave Hotkey Enable without a key")
+    setGamepadHotkeysOff(config, hasMenuKey)
+  })
   apply((config) => temporarySettings(config).apply(safeSettings(config)))
   return () => {
     apply((config) => temporarySettings(config).apply({}))
@@ -82,9 +87,23 @@ export function fitRetroArchInput(
 
 /** The evdev code of the menu's key, if the command runs RetroArch with the settings that `fitRetroArchInput` changes. */
 export function retroArchMenuKey(command: readonly string[], flavor = ''): number | undefined {
-  // A wrapper before it may have the same option, and a shell has RetroArch's in one word.
-  const hasOtherSettings = /retroarch.* (-c|--config)\b/is.test(command.join(' '))
-  return (isNative(command, flavor) || isFlatpakRetroArch(command)) && !hasOtherSettings ? KEY_F1 : undefined
+  return (isNative(command, flavor) || isFlatpakRetroArch(command)) && !namesSettings(command) ? KEY_F1 : undefined
+}
+
+/** A wrapper before RetroArch may have the same option, a shell has RetroArch's in one word, and a ROM's path is text. */
+function namesSettings(command: readonly string[]): boolean {
+  const at = command.findIndex((word) => /retroarch/i.test(word))
+  const [program = '', ...words] = at < 0 ? [] : command.slice(at)
+  return /retroarch.* (-c|--config)\b/is.test(program) || words.some((word) => /^(-c|--config)\b/.test(word))
+}
+
+function opensMenuByF1(config: RetroArchConfig): boolean {
+  return (config.get('input_menu_toggle') ?? 'f1') === 'f1' && !hasHotkeyGuard(config)
+}
+
+/** With such a key, hotkeys work only while the player holds it. */
+function hasHotkeyGuard(config: RetroArchConfig): boolean {
+  return (config.get('input_enable_hotkey') ?? UNBOUND) !== UNBOUND
 }
 
 /** With its flavor, the command may be any wrapper. */
@@ -95,9 +114,7 @@ function isNative(command: readonly string[], flavor: string): boolean {
 }
 
 function safeSettings(config: RetroArchConfig): Record<string, string> {
-  // With such a key, hotkeys work only while the player holds it.
-  const hasHotkeyGuard = (config.get('input_enable_hotkey') ?? UNBOUND) !== UNBOUND
-  return { ...all(STICK_MODES, STICK_AS_DPAD), ...(!hasHotkeyGuard && all(HOTKEYS, UNBOUND)) }
+  return { ...all(STICK_MODES, STICK_AS_DPAD), ...(!hasHotkeyGuard(config) && all(HOTKEYS, UNBOUND)) }
 }
 
 function all(settings: GameDefaults, value: string): Record<string, string> {
