@@ -101,8 +101,9 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
     .use(options.encoder)
     ?.start({ env: encoderEnv, log: log.child({ name: 'streamer', room: settings.room, epoch: settings.epoch }) })
   const gamepads = stack.use(openGamepads(folder.path))
-  const launch = parts.game ? stack.use(await launchOf({ ...room, gamepads, chosen }, mark, log)) : undefined
-  const made = { ...room, env: { ...room.env, ...home.env }, onChange, chosen, gamepads, launch, homeLost: home.lost }
+  const opened = { ...room, gamepads, chosen, homeLost: home.lost }
+  const launch = parts.game ? stack.use(await launchOf(opened, mark, log)) : undefined
+  const made = { ...opened, env: { ...room.env, ...home.env }, onChange, launch }
   const windows = stack.use(await windowsOf(made, mark, signal))
   const startGame = (): void => supervisor.open('admission')
   const all = makeSteps({ ...made, windows, startGame }, reporter, mark, log)
@@ -153,7 +154,7 @@ function serveGamepads(
 }
 
 async function launchOf(
-  { settings, env, gamepads, chosen }: RunnerConfig & { gamepads: Gamepads; chosen: ChosenDesktop },
+  { settings, env, gamepads, chosen, homeLost }: RunnerConfig & Pick<StepOptions, 'gamepads' | 'chosen' | 'homeLost'>,
   mark: Mark,
   runnerLog: App['log'],
 ): Promise<Launch> {
@@ -167,6 +168,7 @@ async function launchOf(
     gamepadEnv: chosen.gpu === undefined ? withDrawingLibrary(gamepads.env, gamepads.env) : gamepads.env,
     folder: mark.folder,
     gpu: chosen.gpu,
+    homeLost,
     warn: (message) => log.warn(message),
   })
 }

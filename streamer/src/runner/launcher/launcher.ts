@@ -51,6 +51,8 @@ export interface LauncherOptions {
   folder: string
   /** The GPU that draws the room. */
   gpu: Pick<DrawingGpu, 'vendor'> | undefined
+  /** Once it aborts, another runner may use the home. */
+  homeLost?: AbortSignal
   /** Told of what lets the launcher start but may break its games. */
   warn: (message: string) => void
 }
@@ -151,7 +153,7 @@ async function retroArchLaunch(
 
 /** Gives RetroArch or its Flatpak sheets that it can read, and a multitap for the room's seats. */
 async function fitToRom(
-  { settings: { flavor, launchCommand, seats = 1 }, gameEnv, warn }: LauncherOptions,
+  { settings: { flavor, launchCommand, seats = 1 }, gameEnv, homeLost, warn }: LauncherOptions,
   command: readonly string[],
   cwd: string,
 ): Promise<{ command: readonly string[]; unplug: () => Promise<void> }> {
@@ -175,7 +177,9 @@ async function fitToRom(
   const fitted = multitap?.command ?? plain
   return {
     command: app === undefined ? fitted : [...command.slice(0, app + 1), ...fitted.slice(1)],
-    unplug: async () => await orWarn(warn, 'the multitap stays plugged in', () => multitap?.unplug()),
+    unplug: async () => {
+      if (homeLost?.aborted !== true) await orWarn(warn, 'the multitap stays plugged in', () => multitap?.unplug())
+    },
   }
 }
 

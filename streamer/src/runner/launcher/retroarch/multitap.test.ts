@@ -117,25 +117,32 @@ test('a multitap that a crash has left is gone for the next game for two, and on
   assert.equal(home.read(file), `${OPTION} = "port 2"\n`)
 })
 
+async function launchForFour(home: string, flavor: 'custom' | 'retroarch', command: string[], homeLost?: AbortSignal) {
+  const unused = { allowSandbox: false, acceptSteamLicense: false, pauseWithoutPlayers: false }
+  return await prepareLaunch({
+    settings: { ...unused, flavor, launchCommand: command, libraryFolder: '', workingDirectory: '', seats: 4 },
+    gameEnv: { HOME: home },
+    serviceEnv: {},
+    gamepadEnv: {},
+    folder: home,
+    gpu: undefined,
+    ...(homeLost && { homeLost }),
+    warn: flavor === 'custom' ? assert.fail : () => undefined,
+  })
+}
+
 test("RetroArch's Flatpak gets its multitap too", async () => {
   using home = aHome()
   const [app, game] = [['flatpak', 'run', 'org.libretro.RetroArch', '-L', 'snes9x'], '/snes/a.sfc']
-  const unused = { allowSandbox: false, acceptSteamLicense: false, pauseWithoutPlayers: false }
-  await using launch = await prepareLaunch({
-    settings: {
-      ...unused,
-      flavor: 'custom',
-      launchCommand: [...app, game],
-      libraryFolder: '',
-      workingDirectory: '',
-      seats: 4,
-    },
-    gameEnv: { HOME: home.path },
-    serviceEnv: {},
-    gamepadEnv: {},
-    folder: home.path,
-    gpu: undefined,
-    warn: assert.fail,
-  })
+  await using launch = await launchForFour(home.path, 'custom', [...app, game])
   assert.deepEqual(launch.command, [...app, '--device=2:257', game])
+})
+
+test('leaves the multitap to the next runner once the lock of the home is lost', async () => {
+  for (const lost of [AbortSignal.abort(), undefined]) {
+    using home = aHome()
+    const launch = await launchForFour(home.path, 'retroarch', ['retroarch', '-L', 'pcsx_rearmed', '/psx/a.chd'], lost)
+    await launch[Symbol.asyncDispose]()
+    assert.equal(home.read(`${OPTIONS}/PCSX-ReARMed.opt`), `${OPTION} = "${lost ? 'port 1' : 'disabled'}"\n`)
+  }
 })
