@@ -21,7 +21,7 @@ const PARTS: Readonly<Record<string, () => Promise<Row[]>>> = {
     return qualityRows(await inTurns(async (host) => await measureQuality(clip, host)))
   },
   sound: async () => soundRows(await repeat(async () => await measureSound())),
-  density: async () => [valueRow({ name: 'roms-per-core', unit: 'sessions' }, [await measureDensity(options)])],
+  density: async () => [valueRow({ name: 'roms-per-core', unit: '' }, [await measureDensity(options)])],
   examples: async () => [...(await measureExamples(options))].flatMap(([title, run]) => playedRows(title, [run])),
 }
 
