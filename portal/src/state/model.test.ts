@@ -247,5 +247,16 @@ test('nobody has two sessions, no limit is exceeded, no room is left over, no ho
     assert.deepEqual([...world.rooms, ...sessions, ...queue, ...closing], [])
     model.checkRecords()
   })
-  await fc.assert(property, { seed: 1, numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 10_000 : 300 })
+  // A later press stores an end whose own write was lost.
+  const lostEnd: Step[] = [
+    ['press', 195, 0],
+    ['operate', 0, 0],
+    ['press', 0, 0],
+    ['fault', 0, 1],
+    ['invite', 0, 0],
+    ['end', 363, 0],
+    ['twice', 16, 0],
+  ]
+  const numRuns = process.env['NESTRI_TEST_LONG'] === '1' ? 10_000 : 300
+  await fc.assert(property, { seed: 1, numRuns, examples: [[lostEnd]] })
 })
