@@ -22,7 +22,7 @@ const TOGGLES = [
   ['onlyGamepad', 'No keyboard'],
 ] as const
 /** Outlives the screen, so that coming back finds the same tile. */
-const browsing = { filters: NO_FILTERS, letter: '', position: 0 }
+const browsing = { person: '', filters: NO_FILTERS, letter: '', position: 0 }
 
 function browse(change: Partial<Filters>, letter = ''): void {
   Object.assign(browsing, { filters: { ...browsing.filters, ...change }, letter, position: 0 })
@@ -31,6 +31,9 @@ function browse(change: Partial<Filters>, letter = ''): void {
 
 /** Renders only the tiles up to a screen below the visible ones. */
 export function AllGames({ games }: { games: GameView[] }): VNode {
+  const person = store.state?.me.handle ?? ''
+  // People share a TV, but not their searches.
+  if (person !== browsing.person) Object.assign(browsing, { person, filters: NO_FILTERS, letter: '', position: 0 })
   const { filters, letter } = browsing
   const { favourites = [] } = store.state ?? {}
   const isLarge = games.length > FEW_GAMES
