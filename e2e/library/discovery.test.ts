@@ -70,6 +70,10 @@ test('2,000 found games stay hidden until the host shares them, a broken file is
   await click(host, 'Share')
   await sees(friend, '2000 games')
   await inspect(friend, 'large')
+  // Their four seats are only our default.
+  await click(friend, '2+ players')
+  await sees(friend, 'No game matches')
+  await click(friend, 'Clear filters')
   assert.equal(
     await friend.locator('.tile img').evaluate(async (cover: HTMLImageElement) => (await fetch(cover.src)).status),
     204,

@@ -14,7 +14,7 @@ import { linuxProgram, windowsProgram, writeFiles } from '@nestri/collections/pc
 import { createLogger, waitFor } from '@nestri/runtime'
 import sharp from 'sharp'
 import { parse, parseAllDocuments } from 'yaml'
-import type { Collection } from '../../src/api/collection.ts'
+import { type Collection, UNKNOWN_PLAYERS_ANNOTATION } from '../../src/api/collection.ts'
 import { conditionOf } from '../../src/api/conditions.ts'
 import type { Game } from '../../src/api/game.ts'
 import { serveScanner } from '../../src/collection/scanner-server.ts'
@@ -124,6 +124,8 @@ test('the example offers its games with an icon as cover, and names the override
   await change({ scanIntervalSeconds: 1 })
   await startScanner()
   const [problem = ''] = await reaches('Listed', ['Old Saga', 'Well'])
+  for (const { metadata } of await list<{ metadata: { annotations: object } }>(GAMES))
+    assert.ok(UNKNOWN_PLAYERS_ANNOTATION in metadata.annotations)
   const [cover, ...others] = await list<{ binaryData: Record<string, string> }>(
     `${CORE}/configmaps?labelSelector=nestri.io/collection`,
   )

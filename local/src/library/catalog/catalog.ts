@@ -327,14 +327,14 @@ export class Catalog {
   }
 
   async #describe(game: LocalGame, findings: Findings): Promise<Game> {
-    const { id, spec, source } = game
+    const { id, spec, source, hasUnknownPlayers } = game
     const { title, groups, home } = spec
     const { own, places, desktop, problems } = findings
     const note = (texts: readonly string[]): number => findings.notes.push(...texts.map((text) => ({ title, text })))
     const sandbox = home.of === 'host' ? undefined : this.sandboxes?.viewOf(game, places, desktop)
     if (sandbox !== undefined && this.sandboxes?.keepsOldDefaults(game)) note(sandbox.warnings)
     const cover = await this.#coverVersion(game, findings)
-    const described = { id, title, groups, home, source, ...gameTraits(spec), cover, sandbox }
+    const described = { id, title, groups, home, source, ...gameTraits(spec), hasUnknownPlayers, cover, sandbox }
     try {
       if (this.sandboxes !== undefined) await markFolders(game, own, this.#trust, places)
       const { notes } = this.#roomOf(game)

@@ -54,6 +54,7 @@ export function gameOf(found: Found, id: string = foundId(found.source, found.ke
     coverFile: found.cover,
     problem: found.problem,
     isRom,
+    hasUnknownPlayers: found.seats === undefined,
     romFiles: found.romFiles,
     spec: {
       ...NESTRI_GAME_DEFAULT_SPEC,

@@ -31,6 +31,8 @@ export interface LocalGame {
   /** Where it is described, unless it was discovered. */
   file?: string
   isRom?: boolean
+  /** Its seats are our default, and say nothing about the game. */
+  hasUnknownPlayers?: boolean
   /** It was found in a folder of its own. */
   isPcGame?: boolean
   /** Its `coverFile` is for `readIcon`. */

@@ -86,6 +86,7 @@ async function tileOf(game: PcGame, context: TileContext): Promise<Tile> {
     core: '',
     isExtraCore: false,
     seats: USUAL_SEATS,
+    hasUnknownPlayers: true as const,
     needsKeyboard: false,
     problem,
     pc: { launch: problem === undefined ? game.launch : undefined, candidate: game.candidates[0] },
