@@ -49,7 +49,7 @@ function diskBios(): Buffer {
 }
 
 async function redMinusGreen(page: Page): Promise<number> {
-  return await page.locator('video').evaluate((video: HTMLVideoElement) => {
+  return await page.locator('#video').evaluate((video: HTMLVideoElement) => {
     const context = new OffscreenCanvas(9, 9).getContext('2d')
     context?.drawImage(video, 0, 0, 9, 9)
     const [red = 0, green = 0] = context?.getImageData(4, 4, 1, 1).data ?? []

@@ -35,7 +35,7 @@ const GAMES = [
 async function showsMode(page: Page, mode: string): Promise<void> {
   const [width = WIDTH, height = HEIGHT] = mode.match(/\d+/g)?.map(Number) ?? []
   await probeShows(page, { aspect: Math.round((10 * width) / height) / 10 }, START_MS)
-  const size = await page.locator('video').evaluate((video: HTMLVideoElement) => [video.videoWidth, video.videoHeight])
+  const size = await page.locator('#video').evaluate((video: HTMLVideoElement) => [video.videoWidth, video.videoHeight])
   assert.deepEqual(size, [WIDTH, HEIGHT])
 }
 
@@ -43,7 +43,7 @@ async function showsMode(page: Page, mode: string): Promise<void> {
 async function hitsTarget(page: Page, mode: string): Promise<void> {
   const isMarked = async (): Promise<boolean> => {
     await page.mouse.click(TARGET.x, TARGET.y, { delay: 50 })
-    return await page.locator('video').evaluate((video: HTMLVideoElement, { x, y }) => {
+    return await page.locator('#video').evaluate((video: HTMLVideoElement, { x, y }) => {
       const canvas = new OffscreenCanvas(video.videoWidth, video.videoHeight).getContext('2d')
       canvas?.drawImage(video, 0, 0)
       const [red = 0, green = 0] = canvas?.getImageData(x - 3, y - 3, 1, 1).data ?? []

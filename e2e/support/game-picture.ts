@@ -73,7 +73,7 @@ async function set(page: Page, control: Control, isHeld: boolean): Promise<void>
 }
 
 async function click(page: Page, place: readonly [number, number]): Promise<void> {
-  const point = await page.locator('video').evaluate((video: HTMLVideoElement, [left, top]) => {
+  const point = await page.locator('#video').evaluate((video: HTMLVideoElement, [left, top]) => {
     const { x, y, width, height } = video.getBoundingClientRect()
     const scale = Math.min(width / video.videoWidth, height / video.videoHeight)
     return {

@@ -107,7 +107,7 @@ export async function showsGame(page: Page): Promise<void> {
 export async function drawsGame(page: Page): Promise<void> {
   await showsGame(page)
   const colours = async (): Promise<number> =>
-    await page.locator('video').evaluate((video: HTMLVideoElement) => {
+    await page.locator('#video').evaluate((video: HTMLVideoElement) => {
       const canvas = new OffscreenCanvas(64, 64).getContext('2d')
       canvas?.drawImage(video, 0, 0, 64, 64)
       return new Set(canvas?.getImageData(0, 0, 64, 64).data).size
