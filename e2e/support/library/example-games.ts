@@ -89,13 +89,14 @@ async function playKobo(player: Controller, inHome: HomeCheck): Promise<void> {
   const showsText = async (): Promise<boolean> => await shows(player.page, 'yellow', [0.2, 0.15, 0.4, 0.6])
   await pressUntil(player, 'A', 'a profile', async () => await inHome('test -s .kobo-scores/A.*'))
   await pressUntil(player, 'A', 'the flight', async () => !(await showsText()))
-  await press(player, -1)
-  await holdUntil(
-    player,
-    'A',
-    'shots to the left',
-    async () => await shows(player.page, 'blue', [0.1, 0.49, 0.25, 0.02]),
-  )
+  // A busy game can miss one short turn.
+  await until('shots to the left', async () => {
+    await press(player, -1)
+    await player.set('A', true)
+    const isLeft = await happens(async () => await shows(player.page, 'blue', [0.1, 0.49, 0.25, 0.02]))
+    await player.set('A', false)
+    return isLeft
+  })
   // Abort Current Game, and Yes. The profile then gets a chunk with the game's result.
   await press(player, 'B', 'Down', 'Down', 'A', 'Up', 'A')
   await until('the result', async () => await inHome('grep -q HISC .kobo-scores/A.*'), 10_000)
