@@ -214,6 +214,7 @@ export class Library extends EventEmitter<Events> {
     await this.#documents[part].write(after[part])
     if (!isCurrent()) return false
     this.#unsaved[part] = []
+    // This write may have stored an end whose own write failed.
     this.#emitStoredEnds()
     this.#commit({ ...this.#state, accounts: after.accounts, [part]: after[part] }, events)
     return true

@@ -115,7 +115,7 @@ enum class Series : uint8_t { begins, continues, ends };
 Series seriesOf(const char* slot) {
   const int64_t earlierNs = savedAtNs(kEarlierSlot);
   const int64_t undoNs = savedAtNs(kUndoSlot);
-  // Even an undo then leaves the player's real progress.
+  // Without that file the game is at the player's real progress, so even an undo has to keep it.
   if (earlierNs == 0)
     return Series::begins;
   if (slot == kEarlierSlot || (slot == kUndoSlot && undoNs == earlierNs))
