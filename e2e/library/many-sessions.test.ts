@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
 import { test } from 'node:test'
+import { waitFor } from '@nestri/runtime'
 import { PortalClient } from '../released/record-portal-client.ts'
 import { openMachineSite } from '../support/library/machine.ts'
 import { until } from '../support/library/pages.ts'
@@ -23,6 +24,16 @@ if (process.argv[1].endsWith('local/src/main.ts')) process.on('SIGUSR2', () => {
   runInNewContext('gc')()
   console.log('memory ' + JSON.stringify(process.memoryUsage()))
 })`
+
+/** A fast machine reaches the limit of starts, and then waits for the next minute. */
+async function play(client: PortalClient, player: string): Promise<void> {
+  const attempt = async () => {
+    const exchange = await client.ask(player, 'play', { game: 'diary' })
+    return exchange.answer['code'] !== 'ERR_TOO_OFTEN' && exchange
+  }
+  const { status, answer } = await waitFor(attempt, { what: 'an allowed start', deadlineMs: 90_000, everyMs: 1_000 })
+  assert.equal(status, 200, JSON.stringify(answer))
+}
 
 test(`the launcher keeps nothing of ${SESSIONS} sessions`, { timeout: 38 * 60_000 }, async (t) => {
   const runner = { launchCommand: ['sh', '-c', 'date >>~/save; exec xev'] }
@@ -52,7 +63,7 @@ test(`the launcher keeps nothing of ${SESSIONS} sessions`, { timeout: 38 * 60_00
   const warmMiB: number[] = []
   for (let sessions = 1; sessions <= SESSIONS; sessions++) {
     const player = players[sessions % players.length] ?? ''
-    await client.send(player, 'play', { game: 'diary' })
+    await play(client, player)
     await client.events(player, ({ state }) => state?.session?.step === 'ready')
     await client.send(player, 'end')
     if (sessions >= WARM_SESSIONS && sessions % 25 === 0) warmMiB.push(await measure(sessions))
