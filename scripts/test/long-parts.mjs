@@ -23,7 +23,9 @@ const asService = (name, what) => ({ name: `service-${name}`, group: 'service', 
 
 /** @type {import('./part.mjs').Part[]} */
 export const parts = [
-  ...['api-server', 'sockets', 'process'].map(slowOf),
+  ...['api-server', 'sockets'].map(slowOf),
+  // Some tests run in Debian 13's system. On a new machine, its build would use up their deadlines.
+  { ...slowOf('process'), commands: [program('machine.mjs')] },
   {
     name: 'slow-e2e',
     group: 'slow',

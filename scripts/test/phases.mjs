@@ -30,7 +30,7 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
  * @property {string[]} [optionalPackages] without one of these, some of its tests or commands skip themselves
  * @property {boolean} [needsRoot]
  * @property {string} [obstacle] why it cannot run on this machine
- * @property {string[][]} [commands] run one after the other; each counts as one check
+ * @property {string[][]} [commands] run one after the other; each counts as one check. With `tests`, they prepare those
  * @property {string[]} [program] a command that counts its tests itself, and gets the file for the counts as argument
  * @property {Tests} [tests]
  * @property {boolean} [isRequired] if it fails, the later phases do not run

@@ -201,25 +201,28 @@ async function runCommands(phase, options, deadlineAtMs) {
  *   `deadlineMs`: replaces the phase's
  * @returns {Promise<{passed: number, failed: number, skipped: number, why: string[], unsteady?: string[], skips?: string[], slowest?: {name: string, ms: number}[]}>}
  */
-export function runPhase(phase, options) {
+export async function runPhase(phase, options) {
   const deadlineAtMs = Date.now() + (options.deadlineMs ?? (options.long ? phase.deadlineMs * 6 : phase.deadlineMs))
   if (phase.obstacle !== undefined) {
     const why = [`it did not run, because ${phase.obstacle}`]
-    return Promise.resolve({ passed: 0, failed: options.mustRun ? 1 : 0, skipped: 0, why, isNotRun: true })
+    return { passed: 0, failed: options.mustRun ? 1 : 0, skipped: 0, why, isNotRun: true }
   }
-  if (phase.commands) return runCommands(phase, options, deadlineAtMs)
+  if (phase.commands) {
+    const result = await runCommands(phase, options, deadlineAtMs)
+    if (result.failed > 0 || phase.tests === undefined) return result
+  }
   const files = phase.tests && filesToRun(phase.tests.files, options.files)
   if (files?.length === 0) {
-    return Promise.resolve({
+    return {
       passed: 0,
       failed: 1,
       skipped: 0,
       why: [
         `no test file of this phase matches ${options.files.join(' ')}; scripts/test/table.txt has the other phases' files`,
       ],
-    })
+    }
   }
-  if (phase.tests?.fileDeadlineMs) return runEachFile(phase, files, options, deadlineAtMs)
-  if (phase.tests) return runInBatches(phase, files, options, deadlineAtMs)
-  return runCounting(`test-${phase.name}`, (summary) => [...phase.program, summary], options, deadlineAtMs)
+  if (phase.tests?.fileDeadlineMs) return await runEachFile(phase, files, options, deadlineAtMs)
+  if (phase.tests) return await runInBatches(phase, files, options, deadlineAtMs)
+  return await runCounting(`test-${phase.name}`, (summary) => [...phase.program, summary], options, deadlineAtMs)
 }
