@@ -36,9 +36,10 @@ export async function measureSizes(
   let before = { games: 1, people: 1 }
   for (const size of SIZES.slice(0, isQuick ? 2 : undefined)) {
     progress(`${where}: ${size.games} games and ${size.people} people`)
+    // The first tile gets the focus, so these titles must sort before the demo, which has no cover.
     await addGames(
       Array.from({ length: size.games - before.games }, (_, i) =>
-        gameObject(`game-${before.games + i}`, `A game with the number ${before.games + i}`),
+        gameObject(`game-${before.games + i}`, `Arcade game with the number ${before.games + i}`),
       ),
     )
     await sees(host, `${size.games} games`, 300_000)
