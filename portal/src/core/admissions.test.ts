@@ -97,3 +97,11 @@ test("only the owner of an emulator's session has the keyboard without a loan", 
     assert.equal(claimsOf(await site.host.send('pass', {}))['borrowsKeys'], undefined)
   }
 })
+
+test('a guest gets no keyboard while the running game is missing from the catalog', async () => {
+  await using site = await playing({ hasEmulatorMenu: true })
+  const link = await site.host.send('guest-link', { role: 'player' })
+  site.world.games = [game('duel')]
+  assert.equal(claimsOf(await site.client().send('guest-pass', link))['borrowsKeys'], true)
+  assert.equal(claimsOf(await site.host.send('pass', {}))['borrowsKeys'], undefined)
+})

@@ -87,14 +87,17 @@ function placeOf(
   member: Session | Visitor,
   facts: Facts,
 ): Pick<Admission, 'room' | 'title' | 'system' | 'player' | 'borrowsKeys'> {
-  const { isEmulated, hasEmulatorMenu, system } = facts.games.get(session.game) ?? {}
+  const game = facts.games.get(session.game)
+  const { isEmulated, system } = game ?? {}
+  // A game runs on after it has left the catalog, and may be an emulator.
+  const hasEmulatorMenu = game === undefined || game.hasEmulatorMenu === true
   const player = wantedPlayer(session, member, facts)
   return {
     room: session.room,
     title: session.title,
     ...(isEmulated === true && { system: system ?? '' }),
     // The keyboard opens an emulator's menu, which can reset the owner's game.
-    ...(hasEmulatorMenu === true && member !== session && { borrowsKeys: true }),
+    ...(hasEmulatorMenu && member !== session && { borrowsKeys: true }),
     ...(player !== undefined && { player }),
   }
 }
