@@ -2,13 +2,13 @@
 // Switches RetroArch's gamepad hotkeys off for one run. They obey player 1, who may be a guest. The encoder process turns
 // the buttons of a player with the keyboard into the menu's key instead (native/input/emulator_chord.h).
 
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { TemporarySettings } from '../../home/temporary-settings.ts'
 import type { SettingsFile } from '../../home/temporary-settings.ts'
 import { settingIn, withSettings } from './config-file.ts'
 import type { RetroArchConfig } from './config-file.ts'
+import { overridesOf } from './overrides.ts'
 import { gamepadProfiles } from './retroarch.ts'
-import { filesBelow } from './roms.ts'
 
 /** A binding that is not one of a player's buttons or sticks. A profile names those without `playerN`. */
 const HOTKEY =
@@ -51,8 +51,7 @@ export function setGamepadHotkeysOff(config: RetroArchConfig, isOff: boolean): v
   }
   // The main file comes first, so that a broken override costs only its own part.
   change(main)
-  const folder = config.pathOf('rgui_config_directory', 'config')
-  const failures = overridesIn(config, folder).flatMap((path) => {
+  const failures = overridesOf(config).flatMap((path) => {
     try {
       change(overrideAt(config, path))
       return []
@@ -75,12 +74,6 @@ function boundHotkeys(text: string): string[] {
 
 function settingsOf(config: RetroArchConfig): Omit<ConfigFile, 'record'> {
   return { text: config.text, get: (key) => config.get(key), set: (values) => config.set(values) }
-}
-
-function overridesIn(config: RetroArchConfig, folder: string): string[] {
-  const files = config.filesAt(folder)
-  const names = files.contains(folder) ? filesBelow(files, folder) : []
-  return names.filter((name) => name.endsWith('.cfg') && basename(name) !== name).map((name) => join(folder, name))
 }
 
 function overrideAt(config: RetroArchConfig, path: string): ConfigFile {

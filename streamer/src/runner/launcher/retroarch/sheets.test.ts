@@ -108,12 +108,23 @@ test("a copy lies in the folder of a namesake's saves, beside its disc's subchan
 })
 
 test('no copy moves the saves of a player who keeps them beside the ROM', () => {
-  using machine = aMachine({
-    'psx/a.cue': 'FILE "A.BIN" BINARY',
-    'psx/a.bin': 'track',
-    'home/.config/retroarch/retroarch.cfg': 'savefiles_in_content_dir = "true"',
-  })
-  assert.throws(() => machine.start('psx/a.cue'), /keep files beside the ROM/)
+  for (const file of ['retroarch.cfg', 'config/Beetle PSX/a.cfg']) {
+    using machine = aMachine({
+      'psx/a.cue': 'FILE "A.BIN" BINARY',
+      'psx/a.bin': 'track',
+      [`home/.config/retroarch/${file}`]: 'savefiles_in_content_dir = "true"',
+    })
+    assert.throws(() => machine.start('psx/a.cue'), /keep files beside the ROM/, file)
+  }
+})
+
+test('no copy moves the saves of a command with its own settings', () => {
+  using machine = aMachine({ 'psx/a.cue': 'FILE "A.BIN" BINARY', 'psx/a.bin': 'track' })
+  const config = new RetroArchConfig({ HOME: machine.at('home') })
+  for (const option of ['--config', '--appendconfig']) {
+    const command = ['retroarch', option, 'my.cfg', '-L', 'core', machine.at('psx/a.cue')]
+    assert.throws(() => withPlainSheets(config, command, command, '/'), /chooses the place of saves/, option)
+  }
 })
 
 test('a sheet in the home gets no copy of a file outside it', () => {

@@ -16,7 +16,9 @@ import {
 } from '@nestri/protocol'
 import { decodeList } from '@nestri/runtime'
 import { UntrustedFolder } from '../../home/untrusted-folder.ts'
+import { settingIn } from './config-file.ts'
 import type { RetroArchConfig } from './config-file.ts'
+import { overridesOf } from './overrides.ts'
 import { readCommand, romOfCommand } from './roms.ts'
 
 /** Cores look for these beside a sheet, under its name. */
@@ -73,7 +75,7 @@ export function readSheet(path: string, home: string): Sheet | undefined {
  * The command with a corrected copy of its sheet, or as it is if it needs none. A sheet that names a missing file stays
  * too: the core may know better what it means.
  * @param given the room's command, and `command` what `separateSaves` has made of it
- * @throws {Error} if a sheet cannot be read, or the home cannot be written
+ * @throws {Error} if a sheet cannot be read, the home cannot be written, or a copy could hide saves
  */
 export function withPlainSheets(
   config: RetroArchConfig,
@@ -86,12 +88,21 @@ export function withPlainSheets(
   if (sheet === undefined || started === undefined) return command
   const discs = isDiscPlaylist(sheet.path) ? sheet.entries.map((disc) => faultyDisc(disc, config.home)) : []
   if (!isComplete(sheet) || (sheet.isPlain && discs.every((disc) => disc === undefined))) return command
-  if (['savefiles', 'savestates', 'systemfiles'].some((kind) => config.get(`${kind}_in_content_dir`) === 'true'))
+  if (readCommand(given).choosesSaves)
+    throw new Error('the command chooses the place of saves, so RetroArch cannot start from a corrected copy')
+  if (keepsFilesBesideRom(config))
     throw new Error('RetroArch is set to keep files beside the ROM, so it cannot start from a corrected copy')
   // Backups leave `nestri-roms` out.
   const folder = join(config.folder, 'nestri-roms/.sheets', hash('sha256', sheet.path).slice(0, 12), started.folder)
   const copy = writeCopy(config.filesAt(folder), folder, sheet, discs)
   return command.with(readCommand(command).romIndex ?? -1, copy)
+}
+
+function keepsFilesBesideRom(config: RetroArchConfig): boolean {
+  const overrides = overridesOf(config).map((path) => String(config.filesAt(path).read(path)))
+  return [config.text, ...overrides].some((text) =>
+    ['savefiles', 'savestates', 'systemfiles'].some((kind) => settingIn(text, `${kind}_in_content_dir`) === 'true'),
+  )
 }
 
 /** The sheet of a disc, if it needs a copy. */
