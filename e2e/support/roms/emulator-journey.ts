@@ -97,6 +97,15 @@ export async function usesStates(page: Page, game: string): Promise<void> {
   await other.locator('.state-slots img').waitFor()
   await click(other, 'Load State 2')
   await showsBlocks(other, saved)
+  await other.evaluate(() => {
+    const now = Date.now.bind(Date)
+    Date.now = () => now() + 3_600_000
+  })
+  await inEmulator(other, /^Undo/)
+  await sees(other, 'Go back that far?')
+  await inspect(other, 'late-undo')
+  await click(other, /^Undo/)
+  await showsBlocks(other, later)
   await command(other, 'end', {})
   await other.close()
 }

@@ -16,6 +16,7 @@ import { PNG_PREFIX, statePicture } from './state-picture.ts'
 const UNDO_HINT = 'Undo is under Session, Emulator.'
 /** More than any game has. The count comes from the game. */
 const MAX_DISCS = 16
+const ASK_AFTER_MS = 10 * 60_000
 
 /** With `done`, the dialog closes and says that. */
 type Run = (command: EmulatorCommand, done?: string) => void
@@ -77,14 +78,12 @@ function Controls({ link, status, run }: { link: EmulatorLink; status: EmulatorS
       </ul>
       <p>Loading a state also takes back what the game has saved since.</p>
       <div class="actions even">
-        {undoAtUnixMs !== null && (
-          <Button onClick={() => run({ action: 'undo' }, 'Undone. Undo again to take that back.')}>
-            Undo: back to {timeText(undoAtUnixMs)}
-          </Button>
-        )}
-        {seriesAtUnixMs !== null && (
-          <Button onClick={() => run({ action: 'undo-series' }, UNDO_HINT)}>Back to {timeText(seriesAtUnixMs)}</Button>
-        )}
+        <GoBack
+          text="Undo: back to"
+          atUnixMs={undoAtUnixMs}
+          onGo={() => run({ action: 'undo' }, 'Undone. Undo again to take that back.')}
+        />
+        <GoBack text="Back to" atUnixMs={seriesAtUnixMs} onGo={() => run({ action: 'undo-series' }, UNDO_HINT)} />
         <Confirm
           text="Reset"
           question="Reset the game?"
@@ -102,6 +101,18 @@ function Controls({ link, status, run }: { link: EmulatorLink; status: EmulatorS
       </div>
       <Switch label="Fast-forward" value={isFastForward} onChange={(isOn) => run({ action: 'fast-forward', isOn })} />
     </>
+  )
+}
+
+/** Asks first if the state is old: the player may have played for hours since, and the next load would drop that. */
+function GoBack({ text, atUnixMs, onGo }: { text: string; atUnixMs: number | null; onGo: () => void }): VNode | null {
+  if (atUnixMs === null) return null
+  const time = timeText(atUnixMs)
+  if (Date.now() - atUnixMs < ASK_AFTER_MS) return <Button onClick={onGo}>{`${text} ${time}`}</Button>
+  return (
+    <Confirm text={`${text} ${time}`} question="Go back that far?" onConfirm={onGo}>
+      You lose what you have played since. Undo brings it back, but only until you load a state or reset.
+    </Confirm>
   )
 }
 
