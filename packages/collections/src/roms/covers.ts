@@ -91,10 +91,11 @@ export async function thumbnailFolders(
 }
 
 /** By label, by file name, or by the name before its first bracket. */
-export function thumbnailOf({ title, key }: Rom, folders: readonly Listing[]): string | undefined {
+export function thumbnailOf(rom: Rom, folders: readonly Listing[]): string | undefined {
   if (folders.length === 0) return undefined
+  const { title, key } = rom
   const stem = stemOf(romFileOf(key))
-  const names = [title, stem, ownThumbnailName(key), (title || stem).replace(/ \(.*/, '')]
+  const names = [title, stem, ownThumbnailName(key), titledThumbnailName(rom), (title || stem).replace(/ \(.*/, '')]
   return firstImage(folders, names.map(thumbnailName))
 }
 
@@ -107,6 +108,11 @@ export function thumbnailName(name: string): string {
 export function ownThumbnailName(key: string): string {
   const file = basename(memberOf(key).slice(1) || key)
   return thumbnailName(file.includes(' (') ? stemOf(file) : file)
+}
+
+/** The name of a thumbnail that was found by a list's title. Many games may have a file like `disc.gdi`. */
+export function titledThumbnailName({ fullTitle, title, key }: Rom): string {
+  return `${thumbnailName(fullTitle ?? title)} [${ownThumbnailName(key)}]`
 }
 
 async function allBelow(roots: readonly Listing[], paths: readonly string[], disk: Disk): Promise<Listing[]> {

@@ -123,6 +123,18 @@ test("a hack gets no cover from its list's title or from its original, but a sho
   assert.deepEqual(await scene.covers(), { 'gb/Moon Cave.gb': RED, 'gb/stm.gb': GREEN })
 })
 
+test('ROMs with one file name and different titles do not share a cover', async () => {
+  const titles = ['Moon Cave', 'Star Mine', 'Unknown']
+  await using scene = await openScene(
+    titles.map((_, at) => `gb/${at}/game.gb`),
+    { [`${BOXES}${CAVE}.png`]: RED, [`${BOXES}Star Mine (USA).png`]: GREEN },
+  )
+  const games = titles.map((title, at) => `<game><path>./${at}/game.gb</path><name>${title}</name></game>`)
+  scene.put('roms/gb/gamelist.xml', `<gameList>${games.join('')}</gameList>`)
+  assert.deepEqual(await scene.run(), ['fetched', 'fetched', 'not found'])
+  assert.deepEqual(await scene.covers(), { 'gb/0/game.gb': RED, 'gb/1/game.gb': GREEN })
+})
+
 const redirect =
   (location: string): ThumbnailAnswer =>
   (response) =>

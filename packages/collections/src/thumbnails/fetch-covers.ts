@@ -4,7 +4,7 @@
 
 import { romFileOf } from '@nestri/protocol'
 import { takeBreak } from '../read/breaks.ts'
-import { ownThumbnailName, THUMBNAIL_KINDS, thumbnailName } from '../roms/covers.ts'
+import { ownThumbnailName, THUMBNAIL_KINDS, thumbnailName, titledThumbnailName } from '../roms/covers.ts'
 import { memberOf, stemOf } from '../roms/rom.ts'
 import type { Rom } from '../roms/rom.ts'
 import { ServerError, ThumbnailServer } from './server.ts'
@@ -36,6 +36,14 @@ export interface CoverFetch {
 
 /** By kind, in the order of preference. Undefined if the server lists no thumbnail of the system. */
 type Indexes = ReadonlyMap<string, ThumbnailIndex> | undefined
+
+/** An image on the server. */
+interface Candidate {
+  kind: string
+  name: string
+  /** The name that it is stored under. */
+  file: string
+}
 
 /**
  * Yields one result for each ROM, and makes no request if there is none.
@@ -87,10 +95,9 @@ async function fetchCover(
   store: ThumbnailStore,
 ): Promise<Omit<CoverResult, 'rom'> | ServerError> {
   const system = rom.emulator.system.database
-  const file = ownThumbnailName(rom.key)
-  if (Buffer.byteLength(file) > MAX_NAME_BYTES) return { isFetched: false, problem: "its file's name is too long" }
   let failure: ServerError | undefined
-  for (const { kind, name } of candidatesOf(rom, indexes).slice(0, MAX_ATTEMPTS)) {
+  for (const { kind, name, file } of candidatesOf(rom, indexes).slice(0, MAX_ATTEMPTS)) {
+    if (Buffer.byteLength(file) > MAX_NAME_BYTES) return { isFetched: false, problem: "its file's name is too long" }
     try {
       const image = await server.image(system, kind, name)
       if (image === undefined) continue
@@ -107,12 +114,18 @@ async function fetchCover(
   return failure ?? { isFetched: false }
 }
 
-function candidatesOf(rom: Rom, indexes: Indexes): { kind: string; name: string }[] {
+function candidatesOf(rom: Rom, indexes: Indexes): Candidate[] {
   const stem = stemOf(memberOf(rom.key).slice(1) || romFileOf(rom.key))
   // A list's title names `sf2.zip`, but would lose the tag of a hack.
-  const names = [...new Set(/[([]/.test(stem) ? [stem] : [stem, rom.fullTitle ?? rom.title])]
-  if (indexes === undefined) return names.map((name) => ({ kind: 'Named_Boxarts', name: thumbnailName(name) }))
-  return [...indexes].flatMap(([kind, index]) =>
-    [...new Set(names.flatMap((name) => index.find(name)))].map((name) => ({ kind, name })),
-  )
+  const titles = /[([]/.test(stem) ? [] : [rom.fullTitle ?? rom.title]
+  const candidates = (kind: string, find: (name: string) => readonly string[]): Candidate[] => {
+    const byStem = find(stem)
+    return [...new Set([...byStem, ...titles.flatMap(find)])].map((name) => ({
+      kind,
+      name,
+      file: byStem.includes(name) ? ownThumbnailName(rom.key) : titledThumbnailName(rom),
+    }))
+  }
+  if (indexes === undefined) return candidates('Named_Boxarts', (name) => [thumbnailName(name)])
+  return [...indexes].flatMap(([kind, index]) => candidates(kind, (name) => index.find(name)))
 }
