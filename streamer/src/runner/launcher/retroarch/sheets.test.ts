@@ -114,7 +114,7 @@ test('no copy moves the saves of a player who keeps them beside the ROM', () => 
       'psx/a.bin': 'track',
       [`home/.config/retroarch/${file}`]: 'savefiles_in_content_dir = "true"',
     })
-    assert.throws(() => machine.start('psx/a.cue'), /keep files beside the ROM/, file)
+    assert.throws(() => machine.start('psx/a.cue'), new RegExp(`${file} tells RetroArch to keep files beside the ROM`))
   }
 })
 

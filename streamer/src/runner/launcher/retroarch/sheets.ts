@@ -90,19 +90,19 @@ export function withPlainSheets(
   if (!isComplete(sheet) || (sheet.isPlain && discs.every((disc) => disc === undefined))) return command
   if (readCommand(given).choosesSaves)
     throw new Error('the command chooses the place of saves, so RetroArch cannot start from a corrected copy')
-  if (keepsFilesBesideRom(config))
-    throw new Error('RetroArch is set to keep files beside the ROM, so it cannot start from a corrected copy')
+  const setBy = keepsFilesBesideRom(config.text)
+    ? 'retroarch.cfg'
+    : overridesOf(config).find((path) => keepsFilesBesideRom(String(config.filesAt(path).read(path))))
+  if (setBy !== undefined)
+    throw new Error(`${setBy} tells RetroArch to keep files beside the ROM, so it cannot start from a corrected copy`)
   // Backups leave `nestri-roms` out.
   const folder = join(config.folder, 'nestri-roms/.sheets', hash('sha256', sheet.path).slice(0, 12), started.folder)
   const copy = writeCopy(config.filesAt(folder), folder, sheet, discs)
   return command.with(readCommand(command).romIndex ?? -1, copy)
 }
 
-function keepsFilesBesideRom(config: RetroArchConfig): boolean {
-  const overrides = overridesOf(config).map((path) => String(config.filesAt(path).read(path)))
-  return [config.text, ...overrides].some((text) =>
-    ['savefiles', 'savestates', 'systemfiles'].some((kind) => settingIn(text, `${kind}_in_content_dir`) === 'true'),
-  )
+function keepsFilesBesideRom(text: string): boolean {
+  return ['savefiles', 'savestates', 'systemfiles'].some((kind) => settingIn(text, `${kind}_in_content_dir`) === 'true')
 }
 
 /** The sheet of a disc, if it needs a copy. */
