@@ -57,6 +57,23 @@ async function inEmulator(page: Page, ...names: (string | RegExp)[]): Promise<vo
   await inMenu(page, 'Emulator', ...names)
 }
 
+/** Adds to the time that the page hears from the portal, and waits until it has heard it. The device's clock stays. */
+async function advancePortalClock(page: Page, byMs: number): Promise<void> {
+  await page.evaluate(async (ms) => {
+    const real = Object.getOwnPropertyDescriptor(MessageEvent.prototype, 'data')
+    await new Promise<void>((resolve) => {
+      Object.defineProperty(MessageEvent.prototype, 'data', {
+        get(this: MessageEvent): unknown {
+          const data: unknown = real?.get?.call(this)
+          if (this.type !== 'clock') return data
+          resolve()
+          return String(Number(data) + ms)
+        },
+      })
+    })
+  }, byMs)
+}
+
 /** Saves, plays on, loads, undoes that, resets, and continues on another device. It ends the session. */
 export async function usesStates(page: Page, game: string): Promise<void> {
   await play(page, game)
@@ -97,10 +114,7 @@ export async function usesStates(page: Page, game: string): Promise<void> {
   await other.locator('.state-slots img').waitFor()
   await click(other, 'Load State 2')
   await showsBlocks(other, saved)
-  await other.evaluate(() => {
-    const now = Date.now.bind(Date)
-    Date.now = () => now() + 3_600_000
-  })
+  await advancePortalClock(other, 3_600_000)
   await inEmulator(other, /^Undo/)
   await sees(other, 'Go back that far?')
   await inspect(other, 'late-undo')

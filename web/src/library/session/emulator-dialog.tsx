@@ -6,7 +6,7 @@ import { EMULATOR_PAUSE_MS } from '@nestri/protocol'
 import type { EmulatorCommand, EmulatorStatus } from '@nestri/protocol'
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { notify } from '../data/store.ts'
+import { notify, portalNowMs } from '../data/store.ts'
 import { Button, Switch } from '../parts/controls.tsx'
 import { Confirm, Dialog } from '../parts/dialog.tsx'
 import { useAnswer } from '../parts/hooks.ts'
@@ -108,7 +108,7 @@ function Controls({ link, status, run }: { link: EmulatorLink; status: EmulatorS
 function GoBack({ text, atUnixMs, onGo }: { text: string; atUnixMs: number | null; onGo: () => void }): VNode | null {
   if (atUnixMs === null) return null
   const time = timeText(atUnixMs)
-  if (Date.now() - atUnixMs < ASK_AFTER_MS) return <Button onClick={onGo}>{`${text} ${time}`}</Button>
+  if (portalNowMs() - atUnixMs < ASK_AFTER_MS) return <Button onClick={onGo}>{`${text} ${time}`}</Button>
   return (
     <Confirm text={`${text} ${time}`} question="Go back that far?" onConfirm={onGo}>
       You lose what you have played since. Undo brings it back, but only until you load a state or reset.
