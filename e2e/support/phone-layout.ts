@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks a screen of a game at the sizes of phones, both ways up, and keeps screenshots in build/screenshots/phone.
 
-import axe from 'axe-core'
 import type { Page } from 'playwright-core'
+import { accessibilityProblems } from './accessibility.ts'
 import { ROOT } from './config.ts'
 
 /** What browsers leave to a page on a small, a usual and a large phone. */
@@ -19,12 +19,15 @@ const SIZES = [
 export async function phoneProblems(page: Page, name: string): Promise<string[]> {
   const own = page.viewportSize()
   const problems: string[] = []
-  if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source)
   for (const [width, height] of SIZES) {
     await page.setViewportSize({ width, height })
     await page.evaluate(settle)
     await page.screenshot({ path: `${ROOT}build/screenshots/phone/${name}.${width}x${height}.png` })
-    const found = [...(await page.evaluate(layoutProblems)), ...(await page.evaluate(contentProblems))]
+    const found = [
+      ...(await page.evaluate(layoutProblems)),
+      ...(await accessibilityProblems(page, { 'label-content-name-mismatch': { enabled: true } })),
+      ...(await page.evaluate(findJargon)),
+    ]
     problems.push(...found.map((problem) => `${name} at ${width}x${height}: ${problem}`))
   }
   if (own !== null) await page.setViewportSize(own)
@@ -72,12 +75,8 @@ function layoutProblems(): string[] {
 }
 
 /** Runs in the page. */
-async function contentProblems(): Promise<string[]> {
-  const runOnly = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
-  const rules = { 'label-content-name-mismatch': { enabled: true } }
-  const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({ runOnly, rules })
+function findJargon(): string[] {
   const titles = [...document.querySelectorAll<HTMLElement>('[title]')].map(({ title }) => title)
   const words = navigator.maxTouchPoints > 0 ? /.*(relay|ERR_|spec\.|Ctrl\+).*/g : /.*(relay|ERR_|spec\.).*/g
-  const jargon = [document.body.innerText, ...titles].join('\n').match(words) ?? []
-  return [...jargon, ...violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 120)}`))]
+  return [document.body.innerText, ...titles].join('\n').match(words) ?? []
 }

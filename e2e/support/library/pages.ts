@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict'
 import type { Command, CommandBody, CommandResult } from '@nestri/protocol/library'
 import { waitFor } from '@nestri/runtime'
-import axe from 'axe-core'
 import type { Browser, BrowserContextOptions, Locator, Page, ViewportSize } from 'playwright-core'
+import { accessibilityProblems } from '../accessibility.ts'
 import { inboundStats, logPage } from '../browser.ts'
 import { LONG, ROOT } from '../config.ts'
 import { plugInGamepad, pressGamepad } from '../gamepad.ts'
@@ -158,15 +158,12 @@ export async function padReaches(page: Page, size: () => Promise<string>): Promi
 /** Checks the screen against WCAG 2.2 AA. The long run does so in three sizes, and keeps screenshots in build/screenshots. */
 export async function inspect(page: Page, name: string, sizes?: Record<string, ViewportSize>): Promise<void> {
   const own = page.viewportSize() ?? SCREENS.desktop
-  if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source)
   for (const [kind, size] of Object.entries(sizes ?? (LONG ? SCREENS : { own }))) {
     await page.setViewportSize(size)
-    // Colours in the middle of a transition have any contrast.
     await page.waitForFunction(() => !document.getAnimations().some((one) => one instanceof CSSTransition))
     if (LONG) await page.screenshot({ path: `${ROOT}build/screenshots/library/${name}.${kind}.png` })
-    const problems = await page.evaluate(async () => {
-      const runOnly = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
-      const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({ runOnly })
+    const inaccessible = await accessibilityProblems(page)
+    const problems = await page.evaluate(() => {
       const overflow = document.body.scrollWidth > innerWidth ? ['the page is wider than the screen'] : []
       const bare = [...document.querySelectorAll('.panel')].filter(
         (one) => getComputedStyle(one).borderRadius === '0px',
@@ -177,12 +174,9 @@ export async function inspect(page: Page, name: string, sizes?: Record<string, V
           .filter((one) => one.scrollWidth > one.clientWidth || one.getBoundingClientRect().bottom > innerHeight)
           .map(() => 'a dialog does not fit the screen'),
         ...bare.map(() => 'a panel has lost its style'),
-        ...violations.flatMap(({ id, nodes }) =>
-          nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`),
-        ),
       ]
     })
-    assert.deepEqual(problems, [], `${name} on ${kind}`)
+    assert.deepEqual([...problems, ...inaccessible], [], `${name} on ${kind}`)
   }
   await page.setViewportSize(own)
 }
