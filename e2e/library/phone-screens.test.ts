@@ -7,8 +7,8 @@ import type { Page } from 'playwright-core'
 import { openAs, PROFILES } from '../support/browser-profiles.ts'
 import { LONG, openBrowser, openRelay, openStreamer } from '../support/index.ts'
 import { click, command, control, sees, showsGame } from '../support/library/pages.ts'
+import { phoneProblems } from '../support/library/phone-layout.ts'
 import { phoneScene } from '../support/library/phone-scene.ts'
-import { phoneProblems } from '../support/phone-layout.ts'
 import { thumbsOn } from '../support/touch-gamepad.ts'
 
 const { iPhone } = PROFILES

@@ -5,10 +5,10 @@ import assert from 'node:assert/strict'
 import type { Command, CommandBody, CommandResult } from '@nestri/protocol/library'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, BrowserContextOptions, Locator, Page, ViewportSize } from 'playwright-core'
-import { accessibilityProblems } from '../accessibility.ts'
 import { inboundStats, logPage } from '../browser.ts'
 import { LONG, ROOT } from '../config.ts'
 import { plugInGamepad, pressGamepad } from '../gamepad.ts'
+import { accessibilityProblems } from './accessibility.ts'
 
 export const PAD = { a: 0, b: 1, up: 12, down: 13, left: 14, right: 15, menu: [4, 5, 8, 9] } as const
 const SCREENS = {

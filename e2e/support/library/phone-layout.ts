@@ -3,7 +3,7 @@
 
 import type { Page } from 'playwright-core'
 import { accessibilityProblems } from './accessibility.ts'
-import { ROOT } from './config.ts'
+import { ROOT } from '../config.ts'
 
 /** What browsers leave to a page on a small, a usual and a large phone. */
 const SIZES = [
