@@ -75,7 +75,9 @@ export async function openTv(browser: Browser, beside: Page): Promise<Tv> {
       if (back.steps) await page.evaluate(stepBack)
     },
     showsDialogs: async (...titles) => {
-      const open = async (): Promise<string> => (await page.locator('dialog[open] h2').allInnerTexts()).join()
+      // The page learns only with the next frame that a dialog has closed, and then removes its panel.
+      const headings = page.locator('dialog:is([open], .panel) h2')
+      const open = async (): Promise<string> => (await headings.allInnerTexts()).join()
       await until(`the dialogs [${titles.join()}]`, async () => (await open()) === titles.join(), 20_000)
     },
   }
