@@ -11,4 +11,7 @@ export function ensureSystem(kind: SystemKind, release: string): Promise<void>
 export function mountSystem(kind: SystemKind, release: string): Promise<{ tree: string; remove: () => Promise<void> }>
 
 /** Mounts a copy of one of our images, for tests that need only its packages. A change to our code does not rebuild it. */
-export function mountPackagesOf(name: string): Promise<{ tree: string; remove: () => Promise<void> }>
+export function mountPackagesOf(
+  name: string,
+  extras: readonly string[],
+): Promise<{ tree: string; remove: () => Promise<void> }>

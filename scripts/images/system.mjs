@@ -9,7 +9,8 @@ import { installPackages, missingPackages } from '../setup/apt.mjs'
 import { hashOf, root } from '../setup/paths.mjs'
 import { Progress } from '../setup/progress.mjs'
 import { imageNamed, lineage } from './catalog.mjs'
-import { buildImage, hasImage, openEngine, removeOldBuilds, tagImage } from './engine.mjs'
+import { contextHash } from './context.mjs'
+import { buildImage, hasImage, openEngine, removeOldBuilds } from './engine.mjs'
 import { debianBase, ensureImage, openWorkshop } from './ensure.mjs'
 
 /** What is installed ahead, because the systems have no way out. */
@@ -57,19 +58,26 @@ export async function mountSystem(kind, release) {
 /**
  * Mounts a copy of one of our images, for tests that need only its packages. A change to our code does not rebuild it.
  * @param {string} name
+ * @param {readonly string[]} extras further Debian packages
  */
-export async function mountPackagesOf(name) {
+export async function mountPackagesOf(name, extras) {
   const folders = lineage(name).map((image) => join(root, 'images', image.name))
-  const [repository, hash] = [
-    `localhost/nestri/packages-of-${name}`,
-    (await hashOf(folders, ['smoke.mjs'])).slice(0, 12),
-  ]
+  const repository = `localhost/nestri/packages-of-${name}`
+  const hash = await contextHash([], [await hashOf(folders, ['smoke.mjs']), ...extras])
   const image = `${repository}:${hash}`
   const known = await openEngine('buildah').catch(() => undefined)
   if (known !== undefined && (await hasImage(known, image))) return await mountCopy(known, image)
   const workshop = await openWorkshop([name], { engine: 'buildah' })
   try {
-    await tagImage(workshop.engine, (await ensureImage(workshop, imageNamed(name))).exact, image)
+    await buildImage(workshop.engine, {
+      context: join(root, 'e2e/support/pc'),
+      file: 'system.Containerfile',
+      tags: [image],
+      args: { BASE: (await ensureImage(workshop, imageNamed(name))).exact, PACKAGES: extras.join(' ') },
+      log: 'image-system',
+      onLine: () => undefined,
+      fresh: false,
+    })
     await removeOldBuilds(workshop.engine, repository, hash)
     return await mountCopy(workshop.engine, image)
   } finally {

@@ -13,12 +13,17 @@ export interface Debian13 extends AsyncDisposable {
   tree: string
 }
 
+/** What the manual installs on one machine, and runner-windows does without. */
+const UNPACKERS = ['7zip', 'innoextract', 'libarchive-tools']
+
 export const NEEDS_ROOT: string | false = process.getuid?.() !== 0 && 'only root can mount the system of an image'
 
-/** @param bits 32 adds Wine and DXVK for such programs, from an image that CI does not build */
+/** @param bits 32 adds all packages of docs/pc-games.md, from an image that CI does not build */
 export async function openDebian13(bits: 32 | 64): Promise<Debian13> {
   const { tree, remove } =
-    bits === 32 ? await mountPackagesOf('runner-windows') : { tree: await ensureMachineDisk(), remove: undefined }
+    bits === 32
+      ? await mountPackagesOf('runner-windows', UNPACKERS)
+      : { tree: await ensureMachineDisk(), remove: undefined }
   const script = join(import.meta.dirname, 'enter-system.sh')
   return {
     tree,

@@ -80,7 +80,7 @@ Package: nestri
 Architecture: any
 Depends: \${shlibs:Depends}, \${misc:Depends}, ${depends.join(', ')}
 Recommends: ${['polkitd', ...Object.keys(gamePackages), ...forGpus].join(', ')}
-Suggests: retroarch, wine, dxvk-wine64, vulkan-tools, innoextract, libarchive-tools
+Suggests: retroarch, wine, dxvk-wine64, vulkan-tools, gstreamer1.0-libav, fonts-noto-cjk, dosbox, scummvm, 7zip, innoextract, libarchive-tools
 Description: self-hosted cloud gaming
  Runs a library of games on this machine. Friends sign in with a link and play
  in their browsers, each in a sandbox with their own saved games.

@@ -28,7 +28,6 @@ const VULKAN_MS = 20_000
 /** Examines the machine; tells meanwhile what it is looking at. */
 export async function examine(config: StreamerConfig, onStep: (what: string) => void): Promise<MachineInfo> {
   const env = config.encoderEnv
-  const path = env['PATH'] ?? ''
   onStep('GPUs')
   const gpus: GpuInfo[] = []
   for (const gpu of listGpus()) gpus.push(await inspectGpu(gpu, env))
@@ -55,7 +54,7 @@ export async function examine(config: StreamerConfig, onStep: (what: string) => 
     vulkan: [...vulkan.matchAll(/deviceName\s*=\s*(.+)/g)].map(([, name = '']) => name.trim()),
     ...(await encoderInfo(config, room?.renderNode ?? '')),
     limits: readLimits(homedir()),
-    windows: readWindowsSupport(path),
+    windows: readWindowsSupport(env),
     sandbox: await probeSandbox(env),
   }
 }

@@ -263,7 +263,17 @@ test('limits that game launchers run into are listed apart, with the remedy for 
 })
 
 test('the report names the packages that Windows games lack, and says that Debian 12 has no DXVK', () => {
-  const all = { hasWine: true, hasWine32: true, hasDxvk: true, hasDxvk32: true, hasUnpackers: true }
+  const all = {
+    hasWine: true,
+    hasWine32: true,
+    hasDxvk: true,
+    hasDxvk32: true,
+    hasCodecs: true,
+    hasCodecs32: true,
+    hasCjkFonts: true,
+    hasEmulators: true,
+    hasUnpackers: true,
+  }
   const advice = (windows: Partial<typeof all>, system = 'Debian GNU/Linux 13 (trixie)'): string => {
     const info = {
       system,
@@ -275,6 +285,8 @@ test('the report names the packages that Windows games lack, and says that Debia
   }
   assert.equal(advice({}), '  nothing to do')
   assert.match(advice({ hasWine32: false }), /^ {2}1\. 32-bit games.*\n.*add-architecture i386.* wine32:i386$/)
+  assert.match(advice({ hasCodecs32: false }), /32-bit games lack codecs.*add-architecture i386.*libav:i386$/s)
+  assert.match(advice({ hasCjkFonts: false }), /Japanese.*install --no-remove fonts-noto-cjk$/s)
   assert.match(advice({ hasDxvk: false, hasDxvk32: false }), /dxvk-wine64 vulkan-tools.*dxvk-wine32:i386/s)
   assert.match(
     advice({ hasDxvk: false, hasDxvk32: false }, 'Debian GNU/Linux 12 (bookworm)'),

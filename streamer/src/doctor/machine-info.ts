@@ -52,7 +52,13 @@ export interface WindowsSupport {
   hasWine32: boolean
   hasDxvk: boolean
   hasDxvk32: boolean
-  /** The programs that unpack zips and Inno Setup files. */
+  /** GStreamer's plugins, with which Wine plays videos and music. */
+  hasCodecs: boolean
+  hasCodecs32: boolean
+  hasCjkFonts: boolean
+  /** DOSBox and ScummVM. */
+  hasEmulators: boolean
+  /** The programs that unpack archives and Inno Setup files. */
   hasUnpackers: boolean
 }
 
