@@ -9,6 +9,9 @@ import { join } from 'node:path'
 const MAX_COPY_BYTES = 2 ** 20
 /** Saves go there, so these folders are always the player's own. */
 const OWN_FOLDERS = ['users', 'programdata']
+/** Below `OWN_FOLDERS`: where an installer that needs no administrator may put a game. */
+const PER_USER_PLACE = /^(programdata|users\/[^/]+\/(appdata\/[^/]+|documents|desktop))\/./
+const PER_USER_PROGRAMS = /^users\/[^/]+\/appdata\/local\/programs\/./
 const TEMPORARY = /^(windows|users\/[^/]+(\/appdata\/local)?)\/temp$/
 /** The libraries of Windows that Visual C++, DirectX, OpenAL and the like replace. Copying all would take 1.4 GiB. */
 const OF_RUNTIMES =
@@ -30,6 +33,8 @@ interface Source {
   path: string
   isFolder: boolean
   isSetup: boolean
+  /** It is, or lies in, the folder of a program that was installed for one user. */
+  isOfProgram?: boolean
 }
 
 /** Adds what `drive` lacks. It replaces only Windows' own programs, and follows no link in `drive`. */
@@ -51,10 +56,12 @@ function topsOf({ template, setup }: DriveSources): Source[] {
 /** @param place the folder's path on the drive, in lower case and with a final slash */
 function fillFolder(folder: string, place: string, parents: readonly Source[], isInstalling: boolean): void {
   const own = new Map(list(folder).map((entry) => [entry.name.toLowerCase(), entry]))
-  for (const [id, sources] of childrenOf(parents)) {
+  const isInProgram = parents.some(({ isOfProgram }) => isOfProgram)
+  for (const [id, found] of childrenOf(parents)) {
+    const [present, path] = [own.get(id), place + id]
+    const sources = found.map((one) => ({ ...one, isOfProgram: isInProgram || isPerUserProgram(one, path) }))
     const [first] = sources
     if (first === undefined) continue
-    const [present, path] = [own.get(id), place + id]
     const target = join(folder, present?.name ?? first.name)
     if (!first.isFolder) {
       if (makeRoom(present, target, path)) addFile(first, target, path, isInstalling)
@@ -75,11 +82,17 @@ function makeRoom(present: fs.Dirent | undefined, target: string, path: string):
 
 /** One link stands for a game of any size. */
 function isWholeFolder(sources: readonly Source[], path: string): boolean {
-  return sources.every(({ isSetup }) => isSetup) && !isOwn(path)
+  return sources.every(({ isSetup, isOfProgram }) => isSetup && (isOfProgram || !isOwn(path)))
+}
+
+function isPerUserProgram({ isSetup, isFolder, path: folder }: Source, path: string): boolean {
+  if (!isSetup || !isFolder || !PER_USER_PLACE.test(path)) return false
+  return PER_USER_PROGRAMS.test(path) || list(folder).some(({ name }) => /\.exe$/i.test(name))
 }
 
 function addFile(source: Source, target: string, path: string, isInstalling: boolean): void {
-  const isSettings = (isOwn(path) || path.endsWith('.ini')) && fs.statSync(source.path).size <= MAX_COPY_BYTES
+  const mayChange = (isOwn(path) && !source.isOfProgram) || path.endsWith('.ini')
+  const isSettings = mayChange && fs.statSync(source.path).size <= MAX_COPY_BYTES
   if (!isSettings && !(isInstalling && !source.isSetup && OF_RUNTIMES.test(path)))
     return fs.symlinkSync(source.path, target)
   // A torn copy would count as the player's.

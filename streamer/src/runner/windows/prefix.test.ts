@@ -187,3 +187,20 @@ test('saves follow a game into a new folder, and stay for another game that shar
     ['v2/save', 'v3/save'],
   )
 })
+
+test('a game that was installed for one user is linked and not copied, and earlier saves in its folder stay', () => {
+  for (const place of ['AppData/Local/Programs/Moth', 'AppData/Local/Moth', 'Documents/Games/Moth']) {
+    using machine = new Machine()
+    const { prefix, gameFolder } = machine.options
+    const folder = `drive_c/users/steamuser/${place}`
+    for (const name of ['moth.exe', 'data/a.dat']) put(join(gameFolder, 'nestri-windows', folder, name), name)
+    const isLink = (path: string): boolean => fs.lstatSync(join(prefix, path)).isSymbolicLink()
+    openPrefix(machine.options)
+    assert.deepEqual([isLink(folder), isLink(SETTINGS)], [true, false])
+    closePrefix(machine.options)
+    put(join(prefix, folder, 'slot.sav'), 'saved')
+    openPrefix(machine.options)
+    assert.deepEqual([isLink(`${folder}/moth.exe`), isLink(`${folder}/data`)], [true, true])
+    assert.equal(machine.read(`${folder}/slot.sav`), 'saved')
+  }
+})
