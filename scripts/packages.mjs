@@ -172,6 +172,7 @@ export const testPackages = {
   xterm: 'one without any toolkit',
   'gcc-mingw-w64-x86-64-win32': 'compiles one for Windows',
   'libarchive-tools': 'unpacks downloaded games',
+  '7zip': 'unpacks those that bsdtar cannot read',
   xdotool: 'presses keys and moves the mouse in the window of `nestri view`',
   weston: 'shows that window by Wayland',
   'gstreamer1.0-tools': 'plays its recordings',

@@ -2,80 +2,18 @@
 // Installs archives with the real tools in the real sandbox.
 
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
-import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { linuxProgram, windowsProgram, writeFiles } from '@nestri/collections/pc-files'
-import type { InstallRequest, InstallView } from '@nestri/protocol/library'
-import { findProgram, waitFor } from '@nestri/runtime'
-import { readConfig } from '../src/config.ts'
-import { Installs } from '../src/library/install/installs.ts'
-import { probeSandbox } from '../src/sandbox/probe.ts'
+import { linuxProgram, windowsProgram } from '@nestri/collections/pc-files'
+import { findProgram } from '@nestri/runtime'
 import { Trust } from '../src/sandbox/trust.ts'
-import { Collection, plain } from './support/collection.ts'
+import { plain } from './support/collection.ts'
+import { Host } from './support/install-host.ts'
 
 const GOG_SCRIPT = '#!/bin/sh\n# This script was generated using Makeself 2.2.0\nscript="./mojosetup"\nexit\n'
 const EXE = windowsProgram()
 const INNO = windowsProgram({ resources: [{ type: 10, id: 11_111, data: Buffer.from('damaged') }] })
 const skip = findProgram('bsdtar', '/usr/bin') === undefined && 'bsdtar is not installed'
-const support = await probeSandbox(readConfig())
-
-class Host extends Collection implements AsyncDisposable {
-  installs!: Installs
-
-  static async open(freeDisk?: number): Promise<Host> {
-    const host = new Host(plain('bin/wine', 'games/README', 'Downloads/taxes.pdf'))
-    await host.start()
-    Object.assign(host.catalog.sandboxes?.support ?? {}, support)
-    const config = { ...readConfig(), env: {}, homeFolder: host.home, dataFolder: `${host.home}/data` }
-    const args = { limits: freeDisk === undefined ? {} : { 'free-disk': freeDisk } }
-    const scan = async (): Promise<unknown> => await host.catalog.rescan()
-    host.installs = new Installs({ catalog: host.catalog, config, args, scan, onChange: () => undefined })
-    return host
-  }
-
-  /** Puts a zip into Downloads. A text that starts with `->` is a link. */
-  zip(name: string, files: Record<string, string | Buffer>, script = ''): string {
-    using source = fs.mkdtempDisposableSync(join(this.home, 'source-'))
-    for (const [path, content] of Object.entries(files)) {
-      fs.mkdirSync(dirname(join(source.path, path)), { recursive: true })
-      if (typeof content === 'string' && content.startsWith('->'))
-        fs.symlinkSync(content.slice(2), join(source.path, path))
-      else writeFiles(source.path, { [path]: content })
-    }
-    const file = join(this.home, 'Downloads', name)
-    const args = ['--format=zip', '-cf', file, ...fs.readdirSync(source.path)]
-    execFileSync('bsdtar', args, { cwd: source.path, env: { ...process.env, LC_ALL: 'C.UTF-8' } })
-    fs.writeFileSync(file, Buffer.concat([Buffer.from(script), fs.readFileSync(file)]))
-    return file
-  }
-
-  async install(request: InstallRequest): Promise<InstallView> {
-    await this.installs.start(request, 'host')
-    return await this.reaches('done', 'failed', 'ready', 'waiting')
-  }
-
-  async reaches(...steps: InstallView['step'][]): Promise<InstallView> {
-    const view = (): InstallView | undefined => [this.installs.view()].find((one) => one && steps.includes(one.step))
-    return await waitFor(view, { what: steps.join(' or '), deadlineMs: 60_000 })
-  }
-
-  /** Every entry of the library's folder that is no folder with entries, with its mode. */
-  get files(): string[] {
-    const args = [`${this.home}/games`, '(', '!', '-type', 'd', '-o', '-empty', ')', '-printf', String.raw`%P %m\n`]
-    return execFileSync('find', args, { encoding: 'utf8' })
-      .trim()
-      .split('\n')
-      .filter((line) => !line.startsWith('README'))
-      .sort()
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.installs[Symbol.asyncDispose]()
-    this[Symbol.dispose]()
-  }
-}
 
 test("a zip and GOG's .sh become games, with their programs executable and no link out", { skip }, async () => {
   await using host = await Host.open()
@@ -142,11 +80,14 @@ test('a damaged, empty, oversized or cancelled download leaves nothing', { skip 
   assert.deepEqual([/does not fit on the disk/.test(view.problem ?? ''), full.files], [true, []])
 })
 
-test('an Inno Setup file that cannot be unpacked is offered as a session that sees only its parts', async () => {
+test('an Inno Setup file that neither runs unattended nor unpacks is offered as a session with only its parts', async () => {
   await using host = await Host.open()
   host.put({ 'Downloads/setup_saga.exe': INNO, ...plain('Downloads/setup_saga-1.bin', 'Downloads/setup_saga_2-1.bin') })
-  const { id, step, problem } = await host.install({ path: '~/Downloads/setup_saga.exe', title: 'Saga' })
-  assert.equal(step, 'ready')
+  const { id, isUnattended } = await host.install({ path: '~/Downloads/setup_saga.exe', title: 'Saga' })
+  assert.equal(isUnattended, true)
+  host.installs.installerOf(id)?.end(new Error('the installer has crashed'))
+  await host.reaches('unpacking')
+  const { problem } = await host.reaches('ready')
   assert.match(problem ?? '', /cannot be unpacked|package innoextract/)
   assert.equal(host.installs.games.at(-1)?.onlyFor, 'host')
   const { game } = host.installs.installerOf(id) ?? assert.fail()
@@ -171,15 +112,62 @@ test('a wrong request is refused with its cause', async () => {
   const path = '~/Downloads/setup.exe'
   host.put({ 'Downloads/setup.exe': EXE, 'private/setup.exe': EXE, 'games/mods/setup.exe': EXE })
   host.put({ 'Downloads/link.exe': '-> HOME/private/setup.exe', 'games/pc/Kart/kart.exe': EXE })
+  host.put({ 'Downloads/Kart/kart.exe': EXE, ...plain('Downloads/Kart/a.dat', 'Downloads/disc.cue') })
   await new Trust(`${host.home}/data`).markWritable(`${host.home}/games/mods`, [])
   for (const [request, cause] of [
     [{ path: '~/private/setup.exe', title: 'A' }, /is not in .*Downloads/],
     [{ path: '~/Downloads/link.exe', title: 'A' }, /is not in .*Downloads/],
     [{ path: '~/games/mods/setup.exe', title: 'A' }, /a game can write/],
     [{ path: '~/Downloads/taxes.pdf', title: 'A' }, /is no zip/],
+    [{ path: '~/Downloads/disc.cue', title: 'A' }, /raw image of a CD.*bchunk/],
+    [{ path: '~/Downloads/Kart/kart.exe', title: 'A' }, /may need the files beside it/],
+    [{ path, title: 'A', replaces: true }, /name the game/],
     [{ path }, /either the title/],
     [{ path, game: 'unknown' }, /only a PC game/],
     [{ path, title: 'KART' }, /exists already/],
   ] as const)
     await assert.rejects(host.install(request), cause)
+})
+
+test('installing again replaces a game only after success and a confirmation, and keeps its id', { skip }, async () => {
+  await using host = await Host.open()
+  host.put({ 'games/pc/Hunt/hunt.exe': EXE, 'games/pc/Hunt/broken.dat': 'old', 'games/pc/Hunt/cover.png': 'cover' })
+  await host.catalog.scan()
+  const [before, { id: game }] = [host.files, host.game('Hunt')]
+  const again = async (name: string, files: Record<string, string | Buffer>) =>
+    await host.install({ path: host.zip(name, files), game, replaces: true, language: 'de' })
+  assert.match((await again('manual.zip', { 'manual.pdf': 'a' })).problem ?? '', /no program/)
+  const files = { 'hunt/hunt.exe': EXE, 'hunt/whole.dat': 'new' }
+  const refused = await again('hunt.zip', files)
+  assert.equal(refused.step, 'confirming')
+  await host.installs.end(refused.id)
+  assert.deepEqual(host.files, before)
+  const { id } = await again('hunt.zip', files)
+  await host.installs.confirm({ id })
+  assert.equal((await host.reaches('done', 'failed')).game, game)
+  await assert.rejects(host.installs.confirm({ id }), /does not wait/)
+  const names = ['cover.png', 'hunt.exe', 'nestri-game.json', 'whole.dat']
+  assert.deepEqual(fs.readdirSync(`${host.home}/games/pc/Hunt`).sort(), names)
+  assert.partialDeepStrictEqual(host.room(game).runner.env, [{ name: 'LANG', value: 'de_DE.UTF-8' }])
+})
+
+test("the language under Edit is stored in the game's folder, beside what that has", async () => {
+  await using host = await Host.open()
+  host.put({ 'games/pc/Hunt/hunt.exe': EXE, 'games/pc/Hunt/nestri-game.json': '{"arguments": ["-x"]}' })
+  await host.catalog.scan()
+  const { id } = host.game('Hunt')
+  for (const [language, stored, variables] of [
+    ['ja', { language: 'ja' }, ['ja_JP.UTF-8']],
+    ['', {}, []],
+  ] as const) {
+    await host.catalog.pcPrograms.set({ path: 'hunt.exe', arguments: '-x', language }, id)
+    await host.catalog.rescan()
+    const file = fs.readFileSync(`${host.home}/games/pc/Hunt/nestri-game.json`, 'utf8')
+    assert.deepEqual(JSON.parse(file), { arguments: ['-x'], ...stored })
+    assert.deepEqual(
+      host.room(id).runner.env.map(({ value }) => value),
+      variables,
+    )
+    assert.equal(host.catalog.pcPrograms.get(id)?.language, language)
+  }
 })

@@ -3,7 +3,14 @@
 
 import type { ChangedFile, EndReason, Network, SandboxView, Step, Wish } from '@nestri/protocol/library'
 import type { GameDetails, GraphicsView, HomeJob, HomeJobResult, Program, ProgramList } from '@nestri/protocol/library'
-import type { CoversRun, InstallerList, InstallRequest, InstallView, ProgramFacts } from '@nestri/protocol/library'
+import type {
+  CoversRun,
+  InstallConfirmation,
+  InstallerList,
+  InstallRequest,
+  InstallView,
+  ProgramFacts,
+} from '@nestri/protocol/library'
 import type { RelayClientOptions, Sign } from '@nestri/room'
 
 export interface Game {
@@ -18,6 +25,8 @@ export interface Game {
   isHeldBack?: boolean | undefined
   /** An installer: only the host with this handle can start or watch it, and no list of games has it. */
   onlyFor?: string | undefined
+  /** An installer that needs nobody. The portal starts it once, when its host has no other session. It must be the last game. */
+  isUnattended?: boolean | undefined
   /** `name` selects a second home, and has at most 14 characters. */
   home: { of: 'person' | 'none' | 'host'; name?: string | undefined }
   seats: number
@@ -85,6 +94,8 @@ export interface InstallControls {
   view: () => InstallView | undefined
   /** Resolves with its id when it has begun, or rejects with the reason. */
   start: (request: InstallRequest, person: string) => Promise<string>
+  /** Rejects with the reason if the installation has not asked for this. */
+  confirm: (confirmation: InstallConfirmation) => Promise<void>
   /** Resolves when nothing of an unfinished one is left. */
   end: (id: string) => Promise<void>
 }

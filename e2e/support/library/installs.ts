@@ -14,8 +14,8 @@ const GOG_SCRIPT =
   '#!/bin/sh\n# This script was generated using Makeself 2.2.0\nscript="./startmojo.sh" # MojoSetup\nexit\n'
 const KEY_PAUSE_MS = 1_500
 
-/** A new game with this title, or a patch for the game with this title. */
-export type InstallAs = { title: string } | { patches: string }
+/** A new game with this title, or a patch for the game with this title, or that game again. */
+export type InstallAs = ({ title: string } | { patches: string } | { replaces: string }) & { language?: string }
 
 /** Writes a zip. If its name ends with `.sh`, it is GOG's installer for Linux. */
 export function writeDownload(file: string, files: Record<string, string | Buffer>): void {
@@ -38,7 +38,9 @@ export async function chooseDownload(host: Page, name: string, as: InstallAs): P
   await host.getByLabel('File', { exact: true }).fill(name)
   await host.getByRole('group', { name: 'Found downloads' }).getByRole('button').click()
   if ('title' in as) await host.getByLabel('Title', { exact: true }).fill(as.title)
-  else await click(host, 'For: A new game', as.patches)
+  else await click(host, 'For: A new game', 'patches' in as ? as.patches : as.replaces)
+  if ('replaces' in as) await host.getByRole('switch', { name: /^Install it again/ }).click()
+  if (as.language !== undefined) await click(host, 'Language: Default', as.language)
 }
 
 /** Chooses a download, and starts its installation. */
@@ -52,6 +54,11 @@ export async function beginInstall(host: Page, name: string, as: InstallAs): Pro
 export async function runInstaller(host: Page, deadlineMs = 180_000): Promise<void> {
   await installation(host).getByText('shared with all its players').waitFor()
   await click(host, 'Start the installer')
+  await answerInstaller(host, deadlineMs)
+}
+
+/** Presses Enter in the installer's stream until it has ended. */
+export async function answerInstaller(host: Page, deadlineMs = 180_000): Promise<void> {
   const isBack = (): boolean => host.url().includes('host=games')
   await until('the stream', () => !isBack())
   await showsGame(host).catch(async (error: unknown) => {
@@ -73,7 +80,7 @@ export async function runInstaller(host: Page, deadlineMs = 180_000): Promise<vo
 export async function installed(host: Page): Promise<void> {
   await installation(host)
     .getByRole('heading', { name: /^(Installed|Updated|Not installed)/ })
-    .waitFor()
+    .waitFor({ timeout: 180_000 })
   assert.match(await installation(host).innerText(), /^(Installed|Updated)/)
 }
 

@@ -7,13 +7,13 @@ import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
 import { editOf } from './games.ts'
 import { followPlayers } from './group.ts'
-import { abandonedAtMs, followWanted, untouchedAtMs } from './idle.ts'
+import { abandonedAtMs, followWanted, isInstaller, untouchedAtMs } from './idle.ts'
 import { count, countedUntilMs, leftMs } from './minutes.ts'
 import { followPause, pauseLimitMs } from './pauses.ts'
 import { findPerson, homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
 import { applyVideoRules } from './session-video.ts'
-import { endSession, maxSessions } from './sessions.ts'
+import { endSession, maxSessions, startUnattended } from './sessions.ts'
 import { followGpu } from './usage.ts'
 import { dropStaleVisitors } from './visitors.ts'
 
@@ -34,6 +34,7 @@ export function decide(state: State, facts: Facts): void {
   }
   const closing = play.closing.filter(({ room }) => facts.rooms.has(room) || facts.isWishStored(room))
   if (closing.length < play.closing.length) play.closing = closing
+  startUnattended(state, facts)
   startQueued(state, facts)
 }
 
@@ -50,7 +51,7 @@ function endOf({ accounts, play }: State, owner: Person, session: Session, facts
   // Those who wait for their game have nothing to save, and need no countdown.
   if (closed !== undefined && (session.readyAt === undefined || nowMs >= closed.endsAt))
     return { reason: 'host', detail: `Maintenance: ${closed.message}`, isMaintenance: true }
-  if (leftMs(accounts.limits, owner, session, nowMs) <= 0) return { reason: 'time' }
+  if (leftMs(accounts.limits, owner, session, nowMs) <= 0 && !isInstaller(session, facts)) return { reason: 'time' }
   if (nowMs >= untouchedAtMs(session, facts)) return { reason: 'untouched' }
   return nowMs >= abandonedAtMs({ accounts, play }, session, facts) ? { reason: 'idle' } : undefined
 }
@@ -75,8 +76,7 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
   followGpu(session, status)
   if (status?.step === 'ready' && session.readyAt === undefined) {
     session.readyAt = nowMs
-    if (facts.games.get(session.game)?.onlyFor === undefined)
-      owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT)
+    if (!isInstaller(session, facts)) owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT)
   }
   const { readyAt = nowMs, pausedAt } = session
   // All sessions are counted at the full minute, in one write.
@@ -86,7 +86,8 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
   const lengthMs = playsOnMs - readyAt + leftMs(limits, owner, session, nowMs)
   // A pause counts as the longest one and never shortens the wish, which would otherwise be stored each second.
   const minSeconds = pausedAt === undefined ? 0 : session.seconds
-  session.seconds = Number.isFinite(lengthMs) ? Math.max(minSeconds, Math.ceil(lengthMs / 1_000)) : 0
+  const isLimited = Number.isFinite(lengthMs) && !isInstaller(session, facts)
+  session.seconds = isLimited ? Math.max(minSeconds, Math.ceil(lengthMs / 1_000)) : 0
   dropStaleVisitors(state.accounts, session, facts)
   followPlayers(session, facts)
   followWanted(state, session, facts)

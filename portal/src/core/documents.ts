@@ -151,6 +151,8 @@ export const sessionsDocument = v.object({
   queue: v.array(session),
   /** Ended sessions whose game may still be saving. They keep their place and their home. */
   closing: v.array(v.pick(session, ['person', 'room', 'usesHostHome'])),
+  /** The id of the last unattended installer that was started, which is not started again. */
+  startedInstaller: v.exactOptional(v.string()),
   ended: v.array(
     v.object({
       person: handle,

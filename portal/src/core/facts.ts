@@ -13,6 +13,8 @@ export interface Facts {
   random: (bytes: number) => Buffer
   /** With the host's edits, sorted by title. */
   games: ReadonlyMap<string, Game>
+  /** The one of `games` that starts by itself. */
+  unattendedInstaller: Game | undefined
   rooms: ReadonlyMap<string, RoomStatus>
   capacity: { usual: number; most: number }
   /** When a person last had a page open, or a pass was last in its room. Infinity = now. */

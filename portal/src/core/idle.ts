@@ -13,6 +13,13 @@ import { isInTheWay } from './shortages.ts'
 const AWAY_MS = { alone: 5 * MINUTE_MS, contended: 2 * MINUTE_MS }
 /** Later than a client's own limit, so that a client that asks its player comes first. */
 const NO_INPUT_MS = UNTOUCHED_MS + UNTOUCHED_GRACE_MS + 2 * MINUTE_MS
+/** A large game takes hours to install, and all of that is lost if its session ends. */
+const INSTALLER_MS = 4 * 60 * MINUTE_MS
+
+/** An installer's session goes on without its host, and no limit on playing time ends it. */
+export function isInstaller({ game }: Session, { games }: Facts): boolean {
+  return games.get(game)?.onlyFor !== undefined
+}
 
 /**
  * When the session ends unless somebody returns; Infinity = not as things are. Visitors who play stand in for the owner
@@ -20,6 +27,8 @@ const NO_INPUT_MS = UNTOUCHED_MS + UNTOUCHED_GRACE_MS + 2 * MINUTE_MS
  */
 export function abandonedAtMs(state: State, session: Session, facts: Facts): number {
   const { askedAt, readyAt, pausedAt, resumedAt = 0, wantedAt = facts.nowMs } = session
+  if (isInstaller(session, facts))
+    return Math.max(session.startedAt ?? askedAt, facts.lastInputMs(session.room) ?? 0) + INSTALLER_MS
   const isContended = isWanted(state, session, facts)
   const visitedMs = Math.min(visitorsSeenMs(session, facts), isContended ? wantedAt : Infinity)
   const seenMs =
@@ -37,10 +46,12 @@ export function abandonedAtMs(state: State, session: Session, facts: Facts): num
   )
 }
 
-/** When the session ends unless it gets input; Infinity while it is paused. */
-export function untouchedAtMs({ room, readyAt, pausedAt, resumedAt }: Session, { lastInputMs, nowMs }: Facts): number {
+/** When the session ends unless it gets input; Infinity while it is paused, and for an installer. */
+export function untouchedAtMs(session: Session, facts: Facts): number {
+  const { room, readyAt, pausedAt, resumedAt } = session
+  const { lastInputMs, nowMs } = facts
   const touchedMs = Math.max(resumedAt ?? readyAt ?? nowMs, lastInputMs(room) ?? nowMs)
-  return pausedAt === undefined ? touchedMs + NO_INPUT_MS : Infinity
+  return pausedAt === undefined && !isInstaller(session, facts) ? touchedMs + NO_INPUT_MS : Infinity
 }
 
 /** Notes since when somebody waits for the place of a session with visitors. */

@@ -44,7 +44,8 @@ export function play(state: State, person: Person, request: PlayRequest, facts: 
   if (closed !== undefined) throw new NestriError('ERR_LIBRARY_CLOSED', { message: closed.message })
   const problem = problemFor(person, game)
   if (problem !== undefined) throw refusal(problem)
-  if (leftTodayMs(state.accounts.limits, person, before, facts.nowMs) <= 0) throw new NestriError('ERR_NO_MINUTES')
+  const hasMinutes = leftTodayMs(state.accounts.limits, person, before, facts.nowMs) > 0
+  if (!hasMinutes && game.onlyFor === undefined) throw new NestriError('ERR_NO_MINUTES')
   if (before !== undefined && replace !== true && restart !== before.room)
     throw new NestriError('ERR_HAS_SESSION', { title: before.title })
   if (before !== undefined) endSession(state, before, { reason: 'left' }, facts)
@@ -66,6 +67,18 @@ export function play(state: State, person: Person, request: PlayRequest, facts: 
   }
   if (before !== undefined && keepGroup === true) carryGroup(state.accounts, before, session, facts)
   state.play.queue.push(session)
+}
+
+/** Queues an installer that needs nobody, as soon as its host has no other session. */
+export function startUnattended(state: State, facts: Facts): void {
+  const game = facts.unattendedInstaller
+  if (game === undefined || state.play.startedInstaller === game.id || state.accounts.closed !== undefined) return
+  const host = findPerson(state.accounts, game.onlyFor ?? '')
+  if (host === undefined || !maySee(state.accounts, host, game)) return
+  const session = sessionOf(state.play, host.handle)
+  if (session !== undefined && session.game !== game.id) return
+  play(state, host, { game: game.id }, facts)
+  state.play.startedInstaller = game.id
 }
 
 function wishesOf(request: PlayRequest): Partial<Session> {

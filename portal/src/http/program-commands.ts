@@ -16,6 +16,7 @@ export type ProgramCommand =
   | 'remove-program'
   | 'list-installers'
   | 'install'
+  | 'confirm-install'
   | 'end-install'
 
 type Handlers = { [C in ProgramCommand]: (body: CommandBody<C>, context: Context) => Promise<CommandResult<C>> }
@@ -41,6 +42,12 @@ export const PROGRAM_HANDLERS: Handlers = {
   install: async (request, context) => {
     context.exchange.target = `${request.path}: ${request.title ?? request.game ?? ''}`
     return { id: await installsOf(context).start(request, authorize(context).person.handle).catch(refuse) }
+  },
+  'confirm-install': async (confirmation, context) => {
+    const installs = installsOf(context)
+    context.exchange.target = installs.view()?.title
+    await installs.confirm(confirmation).catch(refuse)
+    return {}
   },
   'end-install': async ({ id }, context) => {
     const installs = installsOf(context)

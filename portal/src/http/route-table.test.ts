@@ -122,6 +122,7 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'stop-covers': [HOSTS, {}, 'ERR_LIBRARY_STATE'],
   'list-installers': [HOSTS, {}, 'ERR_LIBRARY_STATE'],
   install: [HOSTS, { path: '/game.zip', title: 'Game' }, 'ERR_LIBRARY_STATE'],
+  'confirm-install': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'end-install': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'set-network': [HOSTS, { games: [], network: 'none' }, 'ok'],
   'confirm-file': [HOSTS, { file: 'unknown' }, 'ERR_LIBRARY_STATE'],

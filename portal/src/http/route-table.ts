@@ -147,6 +147,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'remove-program': post('host', 'unlimited'),
   'list-installers': post('host', 'unlimited'),
   install: post('host', 'unlimited'),
+  'confirm-install': post('host', 'unlimited'),
   'end-install': post('host', 'unlimited'),
   'set-network': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'confirm-file': post('host', 'unlimited'),

@@ -118,6 +118,11 @@ export class Library extends EventEmitter<Events> {
         rooms,
         capacity: backend.capacity(),
       },
+      // This runs at each change, so it must not search a large collection.
+      unattendedInstaller: backend
+        .games()
+        .slice(-1)
+        .find(({ isUnattended }) => isUnattended),
       pageSeenMs: (person) => this.pages.seenMs(person),
       passSeenMs: (id) => this.passes.seenMs(id),
       isPassConnected: (id) => this.passes.isHere(id),

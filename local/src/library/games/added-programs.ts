@@ -47,9 +47,9 @@ export class AddedPrograms {
   get(id: string): Program | undefined {
     const record = this.#recordOf(id)
     if (record === undefined) return undefined
-    const { path, startFolder = '', variables = '', wine = '', pauses = false } = record
+    const { path, startFolder = '', variables = '', wine = '', language = '', pauses = false } = record
     const folder = record.folder ?? nearestFolder(record, this.#options.places()) ?? ''
-    return { path, arguments: record.arguments, folder, startFolder, variables, wine, pauses }
+    return { path, arguments: record.arguments, folder, startFolder, variables, wine, language, pauses }
   }
 
   /** Leaves out what a game may have written. */

@@ -26,6 +26,7 @@ const settings = v.object({
   variables: v.exactOptional(v.string()),
   pauses: v.exactOptional(v.boolean()),
   wine: v.exactOptional(v.string()),
+  language: v.exactOptional(v.string()),
 })
 const pcGame = v.object({
   ...settings.entries,

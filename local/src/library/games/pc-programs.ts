@@ -8,7 +8,7 @@ import { hasChanged, listPcPrograms, pcRoom, readPcGame } from '@nestri/collecti
 import type { PcChoice, PcGame, PcLaunch, PcRoom } from '@nestri/collections'
 import type { Program, ProgramList } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
-import { fileProblem, isWithin, messageOf } from '@nestri/runtime'
+import { fileProblem, findProgram, isWithin, messageOf } from '@nestri/runtime'
 import type { PcFound } from '../../discovery/pc-games.ts'
 import { realOrSame } from '../../sandbox/paths.ts'
 import { sharesOf } from '../../sandbox/shares.ts'
@@ -17,6 +17,7 @@ import type { AddedProgramsOptions } from './added-programs.ts'
 import { gameOf, withRoom } from './found-game.ts'
 import type { PcRecord } from './found-records.ts'
 import type { LocalGame } from './game-files.ts'
+import { changeGameFile } from './pc-game-file.ts'
 import { changedSettings, choiceOf, folderProblem, joinWords, splitWords } from './program-settings.ts'
 import type { ProgramPlaces } from './program-settings.ts'
 
@@ -70,7 +71,8 @@ export class PcPrograms {
     if (game === undefined) return undefined
     const { program = game.launch?.program, startFolder = '', variables = '', wine = '', pauses = true } = record
     const text = record.arguments ?? joinWords(game.launch?.arguments ?? [])
-    return { path: program ? join(game.folder, program) : '', arguments: text, startFolder, variables, wine, pauses }
+    const path = program ? join(game.folder, program) : ''
+    return { path, arguments: text, startFolder, variables, wine, language: languageOf(record, game), pauses }
   }
 
   async search(id: string): Promise<ProgramList> {
@@ -101,8 +103,20 @@ export class PcPrograms {
       }
       const { problem } = localGame(id, { found, record, game: await reread(own, record) }, places())
       if (problem !== undefined) throw new Error(problem)
-      await records.save({ pcGames: { ...records.pcGames, [id]: record } })
+      const stored = await withLanguageInFolder(record, usual, change.language)
+      await records.save({ pcGames: { ...records.pcGames, [id]: stored } })
       return id
+    })
+  }
+
+  /** Drops choices of the host, so that the game's folder decides them again. */
+  async forget(id: string, fields: readonly (keyof PcRecord)[]): Promise<void> {
+    const { records, inTurn } = this.#options
+    await inTurn(async () => {
+      const record = { ...records.pcGames[id] }
+      if (!fields.some((field) => field in record)) return
+      for (const field of fields) delete record[field]
+      await records.save({ pcGames: { ...records.pcGames, [id]: record } })
     })
   }
 
@@ -111,6 +125,23 @@ export class PcPrograms {
     if (listed === undefined) throw new Error('the game is no longer in the library')
     return listed
   }
+}
+
+/** The language travels with the game's folder. Only if that cannot be written does the record keep it. */
+async function withLanguageInFolder(record: PcRecord, game: PcGame, language: string | undefined): Promise<PcRecord> {
+  if (language === undefined) return record
+  const { language: _, ...rest } = record
+  try {
+    if (language !== (game.launch?.language ?? ''))
+      await changeGameFile(game.folder, { language: language || undefined })
+    return rest
+  } catch {
+    return record
+  }
+}
+
+function languageOf(record: PcRecord, { launch }: PcGame): string {
+  return record.language ?? launch?.language ?? ''
 }
 
 function launchChoice(folder: string, { program, arguments: text, startFolder }: PcRecord = {}): PcChoice {
@@ -137,9 +168,11 @@ function localGame(id: string, { found, record = {}, game }: Listed, places: Pro
   const cover = found.cover ?? found.pc.cover
   const bare = { ...gameOf({ ...found, command: [], cover: cover ?? icon }, id), isPcGame: true, hasIcon: !cover }
   const roomOf = (one: PcLaunch): PcRoom => {
-    const room = pcRoom(one, folder, { ...launchChoice(folder, record), ...choiceOf(record, places) })
+    const emulator = one.emulator && findProgram(one.emulator, places.path) ? one.emulator : undefined
+    // Without the emulator, Wine runs the game's own build of it. With it, this machine needs no Wine.
+    const room = pcRoom({ ...one, emulator }, folder, { ...launchChoice(folder, record), ...choiceOf(record, places) })
     if ('problem' in room) throw new Error(room.problem)
-    return room
+    return emulator && !record.wine ? { ...room, flavor: 'custom' } : room
   }
   const untrusted = !existsSync(folder) ? `${folder} does not exist` : folderProblem(found.path, places)
   if (untrusted !== undefined) return { ...bare, coverFile: undefined, problem: untrusted }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks what a host sets for a program under Edit: arguments, variables, pausing, and their own Wine or Proton.
+// Checks what a host sets for a program under Edit: arguments, variables, language, pausing, and their own Wine or Proton.
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -42,11 +42,12 @@ export function joinWords(words: readonly string[]): string {
 
 /** The settings after a change, without those that have their default. */
 export function changedSettings(earlier: ProgramSettings, change: Program, usuallyPauses: boolean): ProgramSettings {
-  const { startFolder, variables, wine, pauses = usuallyPauses } = { ...earlier, ...change }
+  const { startFolder, variables, wine, language, pauses = usuallyPauses } = { ...earlier, ...change }
   return {
     ...(startFolder && { startFolder }),
     ...(variables && { variables }),
     ...(wine && { wine }),
+    ...(language && { language }),
     ...(pauses !== usuallyPauses && { pauses }),
   }
 }
@@ -55,8 +56,14 @@ export function changedSettings(earlier: ProgramSettings, change: Program, usual
  * Checks the disk as it is now.
  * @throws with a sentence for the host
  */
-export function choiceOf({ variables = '', wine, pauses }: ProgramSettings, places: ProgramPlaces): PcChoice {
-  return { env: variablesOf(variables), pauseWithoutPlayers: pauses, ...(wine !== undefined && wineOf(wine, places)) }
+export function choiceOf(settings: ProgramSettings, places: ProgramPlaces): PcChoice {
+  const { variables = '', wine, pauses, language } = settings
+  return {
+    env: variablesOf(variables),
+    language,
+    pauseWithoutPlayers: pauses,
+    ...(wine !== undefined && wineOf(wine, places)),
+  }
 }
 
 /** Why a game must not get this folder as a whole, or undefined. */

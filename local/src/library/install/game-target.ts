@@ -19,8 +19,10 @@ export interface Target {
   title: string
   /** A real path. */
   folder: string
-  /** Undefined for a new game. */
+  /** The game as it is before a patch or a new installation. Undefined for a new game. */
   game: PcGame | undefined
+  /** Whether the files of `game` stay. */
+  isPatch: boolean
 }
 
 /** A name for a title's folder that Linux, Wine and file shares all accept. */
@@ -40,10 +42,7 @@ export async function targetOf(
   games: ReadonlyMap<string, PcGame>,
   places: ProgramPlaces,
 ): Promise<Target> {
-  if ((request.title === undefined) === (request.game === undefined))
-    throw new Error('give either the title of a new game, or the game that gets a patch')
-  const game = games.get(request.game ?? '')
-  if (request.title === undefined && game === undefined) throw new Error('only a PC game of a folder can get a patch')
+  const game = gameOf(request, games)
   const title = request.title ?? game?.title ?? ''
   const parent = join(places.gameFolders[0] ?? '', PC_FOLDER)
   const name = folderName(title)
@@ -51,10 +50,23 @@ export async function targetOf(
   if (problem !== undefined) throw new Error(problem)
   if (game !== undefined) {
     if (realOrSame(game.folder) !== game.folder) throw new Error(`${game.folder} leads through a link now`)
-    return { title, folder: game.folder, game }
+    return { title, folder: game.folder, game, isPatch: request.replaces !== true }
   }
+  await requireFreeName(parent, name)
+  return { title, folder: join(realOrSame(parent), name), game, isPatch: false }
+}
+
+function gameOf({ title, game: id, replaces }: InstallRequest, games: ReadonlyMap<string, PcGame>): PcGame | undefined {
+  if ((title === undefined) === (id === undefined))
+    throw new Error('give either the title of a new game, or the game that gets a patch')
+  if (replaces === true && id === undefined) throw new Error('name the game that is installed again')
+  const game = games.get(id ?? '')
+  if (id !== undefined && game === undefined) throw new Error('only a PC game of a folder can get a patch')
+  return game
+}
+
+async function requireFreeName(parent: string, name: string): Promise<void> {
   const taken = (await readdir(parent).catch(() => [])).find((one) => one.toLowerCase() === name.toLowerCase())
   if (taken !== undefined)
-    throw new Error(`${join(parent, taken)} exists already; choose another title, or install this as a patch`)
-  return { title, folder: join(realOrSame(parent), name), game }
+    throw new Error(`${join(parent, taken)} exists already; choose another title, or choose that game under For`)
 }

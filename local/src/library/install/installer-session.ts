@@ -2,8 +2,10 @@
 // An installer as a game that one host can play once.
 
 import type { Game } from '@nestri/portal'
+import { languageVariables } from '@nestri/collections'
 import { INSTALLING_VARIABLE } from '@nestri/homes'
 import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import type { Language } from '@nestri/protocol/library'
 import { isExpectedError, isWithin, messageOf } from '@nestri/runtime'
 import type { Home } from '../../home.ts'
 import { gameOf, withRoom } from '../games/found-game.ts'
@@ -18,14 +20,22 @@ export interface InstallerOptions {
   person: string
   title: string
   download: Download
+  /** The installer's own. */
+  arguments: readonly string[]
+  language: Language | undefined
+  isUnattended: boolean
   gameFolder: string
   hasInternet: boolean
   /** Cancels the installation. */
   signal: AbortSignal
   onStart: () => void
+  onWindow: () => void
   /** Gets the home after the installer has ended by itself. */
   collect: (home: Home) => Promise<void>
 }
+
+/** The installer has ended with an error, and nobody has stopped it. */
+export class InstallerError extends Error {}
 
 export class InstallerSession {
   readonly game: LocalGame
@@ -39,11 +49,11 @@ export class InstallerSession {
   #collected: Promise<void> | undefined
 
   constructor(options: InstallerOptions) {
-    const { id, person, signal } = options
+    const { id, person, isUnattended, signal } = options
     this.#options = options
     this.game = installerGame(options)
     const { title, home } = this.game.spec
-    this.listed = { id, title, groups: [], home, seats: 1, onlyFor: person, hasFixedLayout: false }
+    this.listed = { id, title, groups: [], home, seats: 1, onlyFor: person, isUnattended, hasFixedLayout: false }
     this.done = this.#result.promise
     signal.addEventListener('abort', () =>
       this.#stop === undefined ? this.#result.reject(signal.reason) : this.#stop(),
@@ -62,6 +72,11 @@ export class InstallerSession {
     this.#options.onStart()
   }
 
+  /** Reports the installer's first window. */
+  onWindow(): void {
+    this.#options.onWindow()
+  }
+
   /** Takes the home of an installer that has ended by itself. A failure becomes that of `done`. */
   async collect(home: Home): Promise<void> {
     this.#collected = this.#options.collect(home)
@@ -69,21 +84,25 @@ export class InstallerSession {
   }
 
   /** @param error why the session has failed */
-  end(error: unknown = new Error('its session was ended before the installer had finished')): void {
+  end(error?: unknown): void {
     if (this.#collected !== undefined) return this.#result.resolve(this.#collected)
+    if (error === undefined)
+      return this.#result.reject(new Error('its session was ended before the installer had finished'))
     const hint = isExpectedError(error) && !error.hint?.includes('spec.') ? error.hint : undefined
-    this.#result.reject(hint ? new Error(`${messageOf(error).replace(/\.$/, '')}. ${hint}`) : error)
+    const message = messageOf(error).replace(/\.$/, '')
+    this.#result.reject(new InstallerError(hint ? `${message}. ${hint}` : message, { cause: error }))
   }
 }
 
-function installerGame({ id, title, download, gameFolder, hasInternet }: InstallerOptions): LocalGame {
+function installerGame(options: InstallerOptions): LocalGame {
+  const { id, title, download, language, gameFolder, hasInternet } = options
   const [file] = download.files
   const found = gameOf({ source: '', key: '', title: `Installer of ${title}`, command: [], seats: 1 }, id)
   const { spec } = withRoom(found, {
     flavor: 'windows',
-    launchCommand: download.kind === 'msi' ? ['wine', 'msiexec', '/i', file] : ['wine', file],
+    launchCommand: download.kind === 'msi' ? ['wine', 'msiexec', '/i', file] : ['wine', file, ...options.arguments],
     workingDirectory: gameFolder,
-    env: [{ name: INSTALLING_VARIABLE, value: '1' }],
+    env: [{ name: INSTALLING_VARIABLE, value: '1' }, ...languageVariables(language)],
     allowSandbox: false,
     folders: download.files.filter((path) => !isWithin(gameFolder, path)),
     pauseWithoutPlayers: false,

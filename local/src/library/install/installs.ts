@@ -3,10 +3,11 @@
 
 import type { Arguments } from '@nestri/cli'
 import type { Game, InstallControls } from '@nestri/portal'
-import type { InstallerList, InstallRequest, InstallView } from '@nestri/protocol/library'
+import type { InstallConfirmation, InstallerList, InstallRequest, InstallView } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import type { LaunchConfig } from '../../config.ts'
 import type { Catalog } from '../catalog/catalog.ts'
+import type { PcRecord } from '../games/found-records.ts'
 import { downloadFolders, findDownloads, readDownload } from './downloads.ts'
 import { FolderUse } from './folder-use.ts'
 import { targetOf } from './game-target.ts'
@@ -63,7 +64,7 @@ export class Installs implements InstallControls, AsyncDisposable {
     const support = catalog.sandboxes?.support
     if (support === undefined) throw new Error('installing needs the sandbox, which does not work on this machine')
     const places = catalog.places()
-    const download = await readDownload(request.path, await downloadFolders(config, places), places)
+    const download = await readDownload(request, await downloadFolders(config, places), places)
     const target = await targetOf(request, catalog.pcPrograms.games, places)
     if (this.#current?.hasEnded === false)
       throw new Error(`${this.#current.view.title} is being installed; wait for that, or cancel it`)
@@ -77,11 +78,18 @@ export class Installs implements InstallControls, AsyncDisposable {
       config,
       folders: this.folders,
       problemOf: (installer) => this.#problemOf(installer, person),
-      rescan: async (folder) => await this.#rescan(folder),
+      finish: async (outdated) => await this.#finish(target.folder, request.game, outdated),
       onChange,
     })
     onChange()
     return this.#current.view.id
+  }
+
+  async confirm({ id, program }: InstallConfirmation): Promise<void> {
+    const current = this.#current
+    if (current?.view.id !== id) throw new Error('this installation is no longer listed')
+    if (program === undefined) current.confirmReplacement()
+    else await current.chooseProgram(program)
   }
 
   async end(id: string): Promise<void> {
@@ -109,8 +117,13 @@ export class Installs implements InstallControls, AsyncDisposable {
     }
   }
 
-  async #rescan(folder: string): Promise<string | undefined> {
+  /**
+   * Every successful installation ends here.
+   * @param id of the game that was patched or installed again
+   */
+  async #finish(folder: string, id: string | undefined, outdated: (keyof PcRecord)[]): Promise<string | undefined> {
     const { catalog, scan } = this.#options
+    if (id !== undefined) await catalog.pcPrograms.forget(id, outdated)
     // The first may join a search that began before the change.
     await scan()
     await scan()

@@ -91,6 +91,14 @@ export async function removeEntry(folder: Folder, name: string): Promise<void> {
   fs.rmdirSync(folder.place(name))
 }
 
+/** Makes a new file, because the present one may be a hard link to that of the game as it was. */
+export async function replaceEntry(folder: Folder, name: string, content: string | Buffer): Promise<void> {
+  await removeEntry(folder, name)
+  folder.allowWriting()
+  fs.writeFileSync(folder.place(name), content, { flag: 'wx' })
+  fs.chmodSync(folder.place(name), DATA_MODE)
+}
+
 /** A name as people read it. */
 export function textOf(name: string): string {
   return Buffer.from(name, 'latin1').toString()

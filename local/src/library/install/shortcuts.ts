@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out from an installer's shortcuts (.lnk, [MS-SHLLINK]) how its game is started.
 
-import { readdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { readSmall } from '@nestri/collections'
 import { SETUP_FOLDER } from '@nestri/homes'
 import { find } from '../../sandbox/find.ts'
+import { pathInGame } from './windows-paths.ts'
 
 const HEADER_BYTES = 0x4c
 const [HAS_ID_LIST, HAS_LINK_INFO, IS_UNICODE] = [0x01, 0x02, 0x80]
@@ -81,7 +81,7 @@ export async function startOfShortcuts(gameFolder: string): Promise<GameStart | 
 
 async function startOf(shortcut: Shortcut, gameFolder: string): Promise<GameStart | undefined> {
   const program = await pathInGame(shortcut.target, gameFolder)
-  if (program === undefined || !/\.exe$/i.test(program)) return undefined
+  if (program === undefined || !/\.(exe|bat|cmd)$/i.test(program)) return undefined
   const startFolder = await pathInGame(shortcut.workingFolder, gameFolder)
   const words = windowsWords(shortcut.arguments)
   return {
@@ -89,26 +89,6 @@ async function startOf(shortcut: Shortcut, gameFolder: string): Promise<GameStar
     ...(words.length > 0 && { arguments: words }),
     ...(startFolder !== undefined && startFolder !== dirname(program) && { startFolder }),
   }
-}
-
-/** Case does not count, and a path without Unicode has `?` for the characters that it lacks. */
-async function pathInGame(windowsPath: string, gameFolder: string): Promise<string | undefined> {
-  const [drive, ...names] = windowsPath
-    .replaceAll('"', '')
-    .toLowerCase()
-    .split(/[\\/]+/)
-    .filter(Boolean)
-  if (drive !== 'c:') return undefined
-  let path = '.'
-  for (const wanted of names[0] === 'game' ? names.slice(1) : [SETUP_FOLDER, 'drive_c', ...names]) {
-    const fits = (name: string): boolean =>
-      name.length === wanted.length && name.split('').every((unit, at) => [unit, '?'].includes(wanted[at] ?? ''))
-    const present = await readdir(join(gameFolder, path)).catch(() => [])
-    const name = present.find((one) => fits(one.toLowerCase()))
-    if (name === undefined) return undefined
-    path = join(path, name)
-  }
-  return path
 }
 
 function decode(bytes: Buffer, isWide: boolean): string {

@@ -1,97 +1,159 @@
 // SPDX-License-Identifier: Apache-2.0
-// Unpacks zips, GOG's `.sh` and Inno Setup files. Their tools parse untrusted files, so they run in a sandbox without
-// network that has only the download and an empty folder.
+// Unpacks archives, disc images, GOG's `.sh` and Inno Setup files, with the first tool that can read them.
 
-import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Arguments } from '@nestri/cli'
 import { onDisk } from '@nestri/homes'
-import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
-import { findProgram, pause, printable, spawnChild } from '@nestri/runtime'
-import type { LaunchConfig } from '../../config.ts'
-import { enterCommand, gameAccount, sandboxCommand } from '../../sandbox/command.ts'
+import type { Language } from '@nestri/protocol/library'
+import { pause } from '@nestri/runtime'
 import { find } from '../../sandbox/find.ts'
-import { limitsOf, sizeText } from '../../sandbox/limits.ts'
-import type { SandboxSupport } from '../../sandbox/probe.ts'
+import { sizeText } from '../../sandbox/limits.ts'
+import { removeGameFolder } from '../../sandbox/remove-folder.ts'
+import type { ArchiveKind } from './download-kind.ts'
 import { MAX_FILES, requireRoom } from './merge-tree.ts'
+import { findTool, makeToolFolder, runTool, UnpackError } from './run-tool.ts'
+import type { ToolOptions } from './run-tool.ts'
+import { guessLanguage, legacyName } from './zip-names.ts'
 
-/** The sandbox has no other programs. */
-const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/run/current-system/sw/bin'
-/** A fast disk takes some tens of megabytes meanwhile. */
-const RESERVE_POLL_MS = 20
 const PROGRESS_MS = 1_000
-/** Standard input ends when the launcher dies, and nothing would guard the disk then. */
-const UNTIL_INPUT_ENDS = 'exec 3<&0; { read -r _ <&3; kill -KILL -1; } >/dev/null 2>&1 &'
-const BOILERPLATE = /^WARNING|Error exit delayed|^Done with|^If you are sure|filing a bug|^Stream error/
+const HAS_PASSWORD = /passphrase|password|encrypted/i
 
 interface Tool {
-  program: string
+  /** Its names on different systems. */
+  programs: string[]
   debianPackage: string
   list: string[]
   /** Finds a file's size in a line of the list. */
   size: RegExp
   extract: string[]
+  /** The options by which it reads a zip's names in this code page. */
+  inCodePage?: (codePage: number) => string[]
 }
 
-/** Without a passphrase, bsdtar would ask for one. */
+/** Without a passphrase, bsdtar and 7-Zip would ask for one. */
 const BSDTAR_FILE = ['--passphrase', 'none', '--file']
-const TOOLS = {
-  zip: {
-    program: 'bsdtar',
-    debianPackage: 'libarchive-tools',
-    list: ['-tv', '--numeric-owner', ...BSDTAR_FILE],
-    size: /^\S+(?: +\d+){3} +(\d+) /,
-    extract: ['-x', '--no-same-owner', '--no-same-permissions', ...BSDTAR_FILE],
-  },
-  inno: {
-    program: 'innoextract',
-    debianPackage: 'innoextract',
-    list: ['--silent', '--list', '--list-sizes', '--exclude-temp', '--'],
-    size: /^(\d+) /,
-    extract: ['--silent', '--extract', '--gog', '--exclude-temp', '--'],
-  },
-} satisfies Record<string, Tool>
+const BSDTAR: Tool = {
+  programs: ['bsdtar'],
+  debianPackage: 'libarchive-tools',
+  list: ['-tv', '--numeric-owner', ...BSDTAR_FILE],
+  size: /^\S+(?: +\d+){3} +(\d+) /,
+  extract: ['-x', '--no-same-owner', '--no-same-permissions', ...BSDTAR_FILE],
+  inCodePage: (codePage) => ['--options', `zip:hdrcharset=CP${codePage}`],
+}
+const SEVEN_ZIP: Tool = {
+  programs: ['7z', '7zz'],
+  debianPackage: '7zip',
+  list: ['l', '-ba', '-slt', '-pnone', '--'],
+  size: /^Size = (\d+)/,
+  extract: ['x', '-y', '-bso0', '-bsp0', '-pnone', '--'],
+  inCodePage: (codePage) => [`-mcp=${codePage}`],
+}
+const INNOEXTRACT: Tool = {
+  programs: ['innoextract'],
+  debianPackage: 'innoextract',
+  list: ['--silent', '--list', '--list-sizes', '--exclude-temp', '--'],
+  size: /^(\d+) /,
+  extract: ['--silent', '--extract', '--gog', '--exclude-temp', '--'],
+}
+const TOOLS: Record<UnpackOptions['kind'], readonly Tool[]> = {
+  zip: [BSDTAR, SEVEN_ZIP],
+  gog: [BSDTAR],
+  '7z': [BSDTAR, SEVEN_ZIP],
+  rar: [BSDTAR, SEVEN_ZIP],
+  cab: [BSDTAR, SEVEN_ZIP],
+  tar: [BSDTAR],
+  // bsdtar reads no UDF, and succeeds with the few files that such a disc has for older systems.
+  disc: [SEVEN_ZIP, BSDTAR],
+  inno: [INNOEXTRACT],
+}
 
-export interface UnpackOptions {
-  format: keyof typeof TOOLS
-  /** Real paths: the download, and then its parts. */
-  files: readonly string[]
-  /** Gets subfolders. */
-  workFolder: string
-  support: SandboxSupport
-  limits: Arguments['limits']
-  config: LaunchConfig
-  signal: AbortSignal
+export interface UnpackOptions extends ToolOptions {
+  kind: ArchiveKind | 'gog' | 'inno'
+  /** Decides the code page of a zip's names that are not UTF-8. */
+  language: Language | undefined
+  /** Further options for the tool. */
+  toolOptions?: readonly string[]
   onProgress: (percent: number) => void
 }
 
-/** The tool is missing, or cannot read the download. */
-export class UnpackError extends Error {}
+export interface Unpacked {
+  /** Nothing in it is trusted. */
+  folder: string
+  /** Set if the names are not UTF-8, and there was no `language`. */
+  guessedLanguage: Language | undefined
+}
 
-/**
- * Returns the folder with the untrusted result.
- * @throws {UnpackError} or another error with a sentence for the host, or the signal's reason
- */
-export async function unpack(options: UnpackOptions): Promise<string> {
-  const { format, workFolder, limits, onProgress } = options
-  const tool: Tool = TOOLS[format]
-  if (findProgram(tool.program, SYSTEM_PATH) === undefined)
-    throw new UnpackError(`${tool.program} is not installed; install the package ${tool.debianPackage}`)
-  const output = join(workFolder, 'unpacked')
-  for (const folder of [output, join(workFolder, 'cache')]) await mkdir(folder, 0o700)
+/** @throws {UnpackError} or another error with a sentence for the host, or the signal's reason */
+export async function unpack(options: UnpackOptions): Promise<Unpacked> {
+  const [failures, missing]: [string[], string[]] = [[], []]
+  // bsdtar writes names that are not UTF-8 in a form that tells their bytes, which 7-Zip then needs too.
+  const legacyNames: Buffer[] = []
+  for (const tool of TOOLS[options.kind]) {
+    const program = findTool(tool.programs)
+    if (program === undefined) {
+      missing.push(tool.debianPackage)
+      continue
+    }
+    const folder = await makeToolFolder(options)
+    try {
+      return await unpackWith({ ...tool, program, folder }, legacyNames, options)
+    } catch (error) {
+      if (!(error instanceof UnpackError)) throw error
+      failures.push(error.message)
+      await removeGameFolder(folder)
+    }
+  }
+  throw new UnpackError(`it cannot be unpacked: ${explain(options.kind, failures, missing)}`)
+}
+
+function explain(kind: UnpackOptions['kind'], failures: readonly string[], missing: readonly string[]): string {
+  if (failures.some((text) => HAS_PASSWORD.test(text)))
+    return 'it has a password; unpack it into the folder pc yourself'
+  const [cause] = failures
+  if (cause === undefined) return `install the package ${missing[0]}`
+  // Debian's 7-Zip lacks the decoder for RAR, which is not free.
+  const packages = kind === 'rar' ? [...missing, '7zip-rar'] : missing
+  return packages.length === 0
+    ? cause
+    : `${cause}. If the download is complete, install the package ${packages.join(' and ')}`
+}
+
+async function unpackWith(
+  tool: Tool & { program: string; folder: string },
+  legacyNames: Buffer[],
+  options: UnpackOptions,
+): Promise<Unpacked> {
+  const { kind, language, toolOptions = [] } = options
+  const output = join(tool.folder, 'output')
   let [count, totalBytes] = [0, 0]
-  await runTool(options, [tool.program, ...tool.list], (line) => {
+  await runTool(options, tool.folder, [tool.program, ...toolOptions, ...tool.list], (line) => {
+    const size = tool.size.exec(line)?.[1]
+    if (size === undefined) return
     count++
-    totalBytes += onDisk(Number(tool.size.exec(line)?.[1] ?? 0))
+    totalBytes += onDisk(Number(size))
+    if (kind === 'zip' && count <= MAX_FILES) legacyNames.push(...legacyName(line))
   })
   if (count > MAX_FILES) throw new Error(`it has more than ${MAX_FILES} files`)
   try {
-    requireRoom(output, totalBytes, limits['free-disk'])
+    requireRoom(output, totalBytes, options.limits['free-disk'])
   } catch (cause) {
     throw new Error(`it needs ${sizeText(totalBytes)}, and ${(cause as Error).message}`, { cause })
   }
-  using stack = new DisposableStack()
-  const ended = stack.adopt(new AbortController(), (aborter) => aborter.abort())
+  const ofNames = legacyNames.length === 0 ? undefined : (language ?? guessLanguage(legacyNames))
+  const [verb = '', ...rest] = tool.extract
+  const inCodePage = (ofNames && tool.inCodePage?.(ofNames.codePage)) ?? []
+  using _progress = reportProgress(output, totalBytes, options.onProgress)
+  const command = [tool.program, verb, ...toolOptions, ...inCodePage, ...rest]
+  const failure = await runTool(options, tool.folder, command).catch((error: unknown) => {
+    if (ofNames && error instanceof UnpackError && /converted|pathname/i.test(error.message)) return error
+    throw error
+  })
+  if (ofNames && (failure || (await find([output, '-print0'])).some((path) => path.includes('\uFFFD'))))
+    throw new Error(`its file names cannot be read as ${ofNames.name}; choose the game's Language`)
+  return { folder: output, guessedLanguage: language === undefined ? ofNames : undefined }
+}
+
+function reportProgress(output: string, totalBytes: number, onProgress: UnpackOptions['onProgress']): Disposable {
+  const ended = new AbortController()
   const report = async (): Promise<void> => {
     for (; !ended.signal.aborted; await pause(PROGRESS_MS, ended.signal)) {
       const sizes = await find([output, '-printf', String.raw`%s\0`])
@@ -100,48 +162,5 @@ export async function unpack(options: UnpackOptions): Promise<string> {
     }
   }
   void report().catch(() => undefined)
-  await runTool(options, [tool.program, ...tool.extract])
-  return output
-}
-
-async function runTool(options: UnpackOptions, tool: string[], onStdout?: (line: string) => void): Promise<void> {
-  const { files, workFolder, support, config, signal } = options
-  const limits = limitsOf(NESTRI_ROOM_DEFAULT_SPEC, options.limits)
-  const home = join(workFolder, 'unpacked')
-  // The shell stands in for a runner, so it must stay the parent.
-  const script = `${UNTIL_INPUT_ENDS}\ncd "$0" && ${enterCommand(limits, 'none')} -- "$@" </dev/null; exit $?`
-  const { words } = sandboxCommand(
-    support,
-    {
-      network: 'none',
-      limits,
-      shares: files.map((path) => ({ path, real: path, access: 'read' })),
-      hidden: [config.homeFolder, config.dataFolder, config.runsFolder()],
-      saved: { home, cache: join(workFolder, 'cache'), account: gameAccount(config.env), aliases: [] },
-      publicAddresses: [],
-    },
-    ['/bin/sh', '-c', script, home, 'env', `PATH=${SYSTEM_PATH}`, 'LC_ALL=C.UTF-8', ...tool, files[0] ?? ''],
-  )
-  const [command = '', ...args] = words
-  signal.throwIfAborted()
-  const env = { PATH: `${config.path}:${SYSTEM_PATH}` }
-  const child = spawnChild({ name: 'the unpacker', command, args, env, ...(onStdout && { onStdout }) })
-  try {
-    // The list is only the download's own claim.
-    while (child.status === undefined) {
-      requireRoom(home, 0, options.limits['free-disk'])
-      await pause(RESERVE_POLL_MS, signal)
-      signal.throwIfAborted()
-    }
-  } finally {
-    await child.stop({ graceMs: 0 })
-  }
-  if (child.status.code === 0) return
-  const lines = child.stderrTail().filter((line) => line.trim() !== '' && !BOILERPLATE.test(line))
-  const cause = lines
-    .slice(-2)
-    .map((line) =>
-      line.replace(/^.*error reason: /, '').replace(/(: (Success|iostream error|Unknown error -?\d+)|[.!])$/, ''),
-    )
-  throw new UnpackError(`it cannot be unpacked: ${printable(cause.join('; '))}`)
+  return { [Symbol.dispose]: () => ended.abort() }
 }

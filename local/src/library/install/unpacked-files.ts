@@ -4,17 +4,30 @@
 import { posix } from 'node:path'
 import { Folder, SETUP_FOLDER } from '@nestri/homes'
 import type { PcGame } from '@nestri/collections'
-import type { Download } from './downloads.ts'
+import type { DownloadKind } from './download-kind.ts'
 import { foldedName, makeFolders, MAX_FILES, mergeTree, nameOf, openBelow } from './merge-tree.ts'
 import type { MergeOptions } from './merge-tree.ts'
 
-const CLUTTER = /(^|\/)(__MACOSX|\.DS_Store)$/
+const CLUTTER = /(^|\/)(__MACOSX|\.DS_Store|\[BOOT\])$/
 const MAX_WRAPPERS = 4
 /** With a word or a version number, so not a game's own `patches` or `update`. */
 const PATCH_NAME = /(patch|update|fix).*\d|\d.*(patch|update|fix)|.[ _-](patch|update|(hot)?fix)$|\d\.\d/
+const USER = 'users/steamuser'
+/** innoextract names these folders after Inno Setup's constants. The values are their places on drive C:. */
+const INNO_FOLDERS = {
+  userdocs: `${USER}/Documents`,
+  usersavedgames: `${USER}/Saved Games`,
+  userappdata: `${USER}/AppData/Roaming`,
+  localappdata: `${USER}/AppData/Local`,
+  commondocs: 'users/Public/Documents',
+  commonappdata: 'ProgramData',
+  fonts: 'windows/Fonts',
+}
+/** GOG's newer Inno Setup files have the game at the top, and a few more files in app. Its installers copy __support/app. */
+const INNO_SOURCES = [['__support', 'app'], ['app', '__support', 'app'], [], ['app']]
 
 export interface UnpackedOptions extends Pick<MergeOptions, 'freeDisk' | 'signal'> {
-  kind: Download['kind']
+  kind: DownloadKind
   /** The game that it patches. */
   game: PcGame | undefined
 }
@@ -26,20 +39,30 @@ export interface UnpackedOptions extends Pick<MergeOptions, 'freeDisk' | 'signal
 export async function takeUnpacked(unpacked: string, changes: string, options: UnpackedOptions): Promise<number> {
   const { kind, game } = options
   using root = Folder.at(unpacked)
-  // GOG's newer Inno Setup files have the game at the top, and a few more files in app.
-  const sources = kind === 'gog' ? [['data', 'noarch']] : kind === 'inno' ? [[], ['app']] : wrappersOf(root)
-  const isOneOfMany = kind === 'archive'
+  const isOneOfMany = kind !== 'gog' && kind !== 'inno'
+  const sources = isOneOfMany ? wrappersOf(root) : kind === 'gog' ? [['data', 'noarch']] : INNO_SOURCES
   const place = game && patchPlace(root, isOneOfMany ? patchWrappers(root, sources, game) : sources.toReversed(), game)
   using top = Folder.at(changes)
   using target = makeFolders(top, place?.at ?? [])
+  if (kind === 'inno') await takeWindowsFolders(root, top, options)
   let count = 0
   for (const path of isOneOfMany ? [place?.source ?? sources.at(-1) ?? []] : sources) {
     using source = openBelow(root, path)
     const isSkipped = (one: string): boolean =>
-      CLUTTER.test(one) || (kind === 'inno' && path.length === 0 && ['app', 'tmp'].includes(one))
+      CLUTTER.test(one) ||
+      (kind === 'inno' && path.length === 0 && ['app', 'tmp', ...Object.keys(INNO_FOLDERS)].includes(one))
     if (source !== undefined) count += await mergeTree(source, target, { ...options, isSkipped, findsPrograms: true })
   }
   return count
+}
+
+async function takeWindowsFolders(root: Folder, changes: Folder, options: UnpackedOptions): Promise<void> {
+  for (const [name, place] of Object.entries(INNO_FOLDERS)) {
+    using source = openBelow(root, [name])
+    if (source === undefined) continue
+    using target = makeFolders(changes, [SETUP_FOLDER, 'drive_c', ...place.split('/')])
+    await mergeTree(source, target, options)
+  }
 }
 
 /** The top of an archive, and each folder that is alone in the one before. */

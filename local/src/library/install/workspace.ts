@@ -31,8 +31,10 @@ type WorkRecord = v.InferOutput<typeof record>
 export interface CommitOptions extends Pick<MergeOptions, 'freeDisk' | 'signal' | 'foldsCase'> {
   /** Where programs are found. */
   path: string
-  /** False for a new game, which never replaces a folder. */
+  /** Whether the game's present files stay. */
   isPatch: boolean
+  /** Lets `changes` alone take the place of the game's folder. A new game never replaces one. */
+  replaces?: boolean
   /** Paths of the game that go before the changes are added. */
   removed: readonly (readonly string[])[]
   /** Gets the complete new folder before it counts. It must replace files, and not write into them. */
@@ -103,7 +105,7 @@ export class Workspace implements AsyncDisposable {
     // A power cut must not leave a game of empty files.
     await work.flush()
     options.signal.throwIfAborted()
-    if (options.isPatch) fs.renameSync(target, this.#previous)
+    if (options.isPatch || options.replaces) fs.renameSync(target, this.#previous)
     else if (fs.existsSync(target)) throw new Error(`${target} has appeared meanwhile`)
     fs.renameSync(next, target)
     await logFailure(work.flush(), 'an installation may not be on the disk yet')

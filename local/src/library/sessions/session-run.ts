@@ -147,6 +147,8 @@ export class SessionRun {
     for (const line of failure.output ?? []) screen.status(`${game}: ${line}`)
     screen.status(`the session of ${person} failed: ${failure.detail.replace(/\.$/, '')}. ${failure.hint}`)
     this.#installer?.end(error)
+    // The installation shows that failure itself, or goes on in another way.
+    if (this.#installer?.listed.isUnattended) return this.#set({ step: 'ended', reason: 'quit' })
     this.#set({ step: 'ended', reason: 'failed', ...failure })
   }
 
@@ -173,7 +175,9 @@ export class SessionRun {
       if (step !== 'game') return
       if (detail === PREPARING_WINDOWS && awaited.size > 0) this.#set({ step: 'game', detail })
       this.#output = output
-      if (state === 'ready') onArrival('window')
+      if (state !== 'ready') return
+      onArrival('window')
+      this.#installer?.onWindow()
     })
   }
 

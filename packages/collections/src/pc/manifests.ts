@@ -8,6 +8,9 @@ import { readList, readSmall } from '../read/files.ts'
 import type { GameFolder } from './game-folder.ts'
 
 export const GAME_FILE = 'nestri-game.json'
+/** The system's programs that can take the place of a game's own build for Windows. */
+export const EMULATORS = ['dosbox', 'scummvm'] as const
+export type PcEmulator = (typeof EMULATORS)[number]
 
 const MAX_MANIFEST_BYTES = 256 * 1024
 /** A receipt lists every file of its game. */
@@ -26,6 +29,14 @@ export interface Launch {
   startFolder?: string | undefined
 }
 
+/** What `nestri-game.json` says. */
+export interface GameFile extends Launch {
+  title?: string | undefined
+  language?: string | undefined
+  /** Runs instead of `program`, with the same arguments. */
+  emulator?: PcEmulator | undefined
+}
+
 export interface Manifest {
   title?: string | undefined
   /** The first one whose program exists counts. */
@@ -41,6 +52,9 @@ const gameFile = v.object(
     program: text,
     arguments: v.optional(v.array(v.string('must be a text'), 'must be a list of texts')),
     startFolder: text,
+    // Release 0.3.0 accepted any value in these fields.
+    language: v.fallback(text, undefined),
+    emulator: v.fallback(v.optional(v.picklist(EMULATORS)), undefined),
   },
   'must be an object',
 )
@@ -59,7 +73,7 @@ const itchReceipt = v.object({ game: v.object({ title: v.string() }) })
  * Empty if there is no such file.
  * @throws if it is broken
  */
-export async function readGameFile(folder: GameFolder): Promise<Launch & { title?: string | undefined }> {
+export async function readGameFile(folder: GameFolder): Promise<GameFile> {
   const path = await folder.find(GAME_FILE, 'files')
   if (path === undefined) return {}
   const result = v.safeParse(gameFile, JSON.parse(await readList(await folder.use(path), MAX_MANIFEST_BYTES)))

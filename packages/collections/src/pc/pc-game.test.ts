@@ -29,6 +29,24 @@ function folderWith(files: Files, name = 'Game'): string {
 
 const LAYOUTS: [layout: string, program: string, files: Files][] = [
   ['a program beside its installer', 'probe.exe', { 'probe.exe': EXE, 'probe_1.2.exe': NSIS, 'setup_probe.exe': EXE }],
+  ['a batch file above its engine', 'Batch.bat', { 'Batch.bat': 'engine\\RUN -game base', 'engine/run.exe': EXE }],
+  [
+    'a batch file that is named for starting',
+    'Play.cmd',
+    { 'Play.cmd': '"%~dp0a.exe" -x', 'a.exe': EXE, 'b.exe': EXE },
+  ],
+  [
+    'batch files for other modes',
+    'bin/a.exe',
+    { 'Server.bat': 'bin\\a.exe -s', 'bin/Window.bat': 'a -w', 'bin/a.exe': EXE },
+  ],
+  ['a batch file that starts nothing', 'a.exe', { 'start.bat': 'notepad readme.txt', 'a.exe': EXE }],
+  ['a chosen batch file', 'b.bat', { 'nestri-game.json': '{"program": "b.bat"}', 'b.bat': '', 'a.exe': EXE }],
+  [
+    'a game file with other values for language and emulator',
+    'a.exe',
+    { 'nestri-game.json': '{"language": 7, "emulator": "mame"}', 'a.exe': EXE },
+  ],
   ['a program in a subfolder', 'System/saga.exe', { 'System/saga.exe': EXE, 'Data/a.dat': '' }],
   ['a program two levels down', 'bin/x64_dx12/hunt.exe', { 'bin/x64_dx12/hunt.exe': EXE, 'content/a.dat': '' }],
   [

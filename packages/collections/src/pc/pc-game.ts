@@ -3,13 +3,14 @@
 
 import { realpath } from 'node:fs/promises'
 import { posix } from 'node:path'
+import { findLanguage } from '@nestri/protocol/library'
 import { fileProblem, messageOf } from '@nestri/runtime'
 import { titleText } from '../read/text.ts'
 import type { Stamps } from '../roms/disk.ts'
 import { GameFolder } from './game-folder.ts'
 import { hasIcon } from './icon.ts'
 import { GAME_FILE, readGameFile } from './manifests.ts'
-import type { Launch } from './manifests.ts'
+import type { GameFile, Launch, PcEmulator } from './manifests.ts'
 import type { ProgramKind } from './program.ts'
 import { isDosProgram, ProgramSearch } from './search.ts'
 import type { FoundLaunch, Program } from './search.ts'
@@ -32,6 +33,10 @@ export interface PcLaunch {
   startFolder: string
   /** The Linux programs that lack the executable bit: `program`, and those that a script may start. */
   unexecutable: string[]
+  /** The code of one of `LANGUAGES`. */
+  language?: string | undefined
+  /** The system's program that runs instead of `program`. */
+  emulator?: PcEmulator | undefined
 }
 
 export interface PcGame {
@@ -115,7 +120,7 @@ function folderTitle(path: string): string {
 async function chooseLaunch(
   reading: Reading,
   found: FoundLaunch | undefined,
-  [own, choice]: [Launch | Error, Launch],
+  [own, choice]: [GameFile | Error, Launch],
 ): Promise<PcLaunch> {
   const { folder } = reading
   if (own instanceof Error && !choice.program) throw own
@@ -125,7 +130,16 @@ async function chooseLaunch(
   if (program === undefined) throw new Error(missingProgram(reading))
   const isForProgram = !written.program || (await folder.find(written.program, 'files')) === program.path
   const sources = [choice, isForProgram ? written : {}, found?.program.path === program.path ? found : {}]
-  return await launchOf(program, sources, folder)
+  const isUsual = written.program ? isForProgram : found?.program.path === program.path
+  return {
+    ...(await launchOf(program, sources, folder)),
+    ...settingsOf(written, isUsual && program.kind === 'windows'),
+  }
+}
+
+/** @param mayEmulate false if the host has chosen another program than the one that the emulator replaces */
+function settingsOf({ language, emulator }: GameFile, mayEmulate: boolean): Pick<PcLaunch, 'language' | 'emulator'> {
+  return { ...(findLanguage(language) && { language }), ...(mayEmulate && emulator && { emulator }) }
 }
 
 /** The first source that has a field decides it. */

@@ -71,3 +71,11 @@ test('refuses a command that would reach further than the game, or that no room 
   assert.match(problem(WINDOWS, { wine: '/opt/a=b' }), /must not contain an equals sign/)
   assert.match(problem({ ...WINDOWS, arguments: Array.from({ length: 28 }, () => 'x') }), /at most 32 words/)
 })
+
+test("a game's language sets LANG, unless the host has set that variable", () => {
+  const japanese = { ...WINDOWS, language: 'ja' }
+  assert.deepEqual(roomOf(japanese).env, [{ name: 'LANG', value: 'ja_JP.UTF-8' }])
+  assert.deepEqual(roomOf(japanese, { language: 'de' }).env, [{ name: 'LANG', value: 'de_DE.UTF-8' }])
+  const env = [{ name: 'LANG', value: 'C' }]
+  assert.deepEqual(roomOf(japanese, { env }).env, env)
+})

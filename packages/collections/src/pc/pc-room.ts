@@ -2,6 +2,8 @@
 // Turns a PC game and the host's choices into the fields of its room, on one machine and on a cluster. Pure.
 
 import { posix } from 'node:path'
+import { findLanguage } from '@nestri/protocol/library'
+import type { Language } from '@nestri/protocol/library'
 import { isWithin } from '@nestri/runtime'
 import type { Launch } from './manifests.ts'
 import type { PcLaunch } from './pc-game.ts'
@@ -12,10 +14,14 @@ const [MAX_WORDS, MAX_WORD_CHARS] = [32, 1_024]
 const SCRIPT = /\.(exe|com|bat|sh|py|jar)$/i
 /** Makes the files before `--` executable in the player's own layer or mirror, and runs the rest. */
 const START_SCRIPT = 'while [ "$1" != -- ]; do [ -x "$1" ] || chmod +x "$1"; shift; done; shift; exec "$@"'
+/** ScummVM for Linux refuses this option. */
+const WINDOWS_ONLY_OPTION = /^--?no-?console$/i
 
 /** What the host can set for a game. `readPcGame` applies program, arguments and start folder. */
 export interface PcChoice extends Launch {
   env?: readonly { name: string; value: string }[] | undefined
+  /** Replaces the language of the game's folder. */
+  language?: string | undefined
   /** True by default. */
   pauseWithoutPlayers?: boolean | undefined
   /** The absolute path of another Wine's top folder, which has `bin/wine`. */
@@ -27,6 +33,7 @@ export interface PcChoice extends Launch {
 }
 
 export interface PcRoom {
+  /** A game for an emulator has the flavor `windows` too, because that flavor's image has the emulators. */
   flavor: 'windows' | 'custom'
   launchCommand: string[]
   workingDirectory: string
@@ -47,7 +54,8 @@ export function pcRoom(launch: PcLaunch, folder: string, choice: PcChoice = {}):
   const start = posix.resolve(folder, launch.startFolder)
   const enter = start === posix.resolve(folder) ? [] : ['env', '-C', start]
   const { command, env, folders } = isWindows ? windowsStart(choice) : linuxStart(launch, folder, enter.length > 0)
-  const launchCommand = [...enter, ...command, posix.join(folder, launch.program), ...launch.arguments]
+  const own = [...command, posix.join(folder, launch.program), ...launch.arguments]
+  const launchCommand = [...enter, ...(emulatorCommand(launch, choice) ?? own)]
   const outside = isWindows ? undefined : outsideArgument(launch, folder, choice)
   if (outside !== undefined) return { problem: `the argument ${outside} names a file outside the game's folder` }
   if (enter.length > 0 && command[0]?.includes('='))
@@ -61,11 +69,28 @@ export function pcRoom(launch: PcLaunch, folder: string, choice: PcChoice = {}):
     flavor: isWindows ? 'windows' : 'custom',
     launchCommand,
     workingDirectory: folder,
-    env: [...new Map([...env, ...(choice.env ?? [])].map((one) => [one.name, one])).values()],
+    env: variablesOf(env, launch, choice),
     allowSandbox: isWindows && Boolean(choice.proton),
     folders,
     pauseWithoutPlayers: choice.pauseWithoutPlayers ?? true,
   }
+}
+
+/** A host who chooses a Wine or Proton gets the game's own program. */
+function emulatorCommand({ emulator, arguments: words }: PcLaunch, { wine, proton }: PcChoice): string[] | undefined {
+  if (emulator === undefined || wine || proton) return undefined
+  return [emulator, ...words.filter((word) => !WINDOWS_ONLY_OPTION.test(word))]
+}
+
+/** What a game or installer in this language gets. The runner generates the locale that LANG names. */
+export function languageVariables(language: Language | undefined): PcRoom['env'] {
+  return language ? [{ name: 'LANG', value: `${language.locale}.UTF-8` }] : []
+}
+
+/** The host's own variables win. */
+function variablesOf(ofStart: PcRoom['env'], launch: PcLaunch, choice: PcChoice): PcRoom['env'] {
+  const ofLanguage = languageVariables(findLanguage(choice.language ?? launch.language))
+  return [...new Map([...ofStart, ...ofLanguage, ...(choice.env ?? [])].map((one) => [one.name, one])).values()]
 }
 
 /** What comes before the program. */

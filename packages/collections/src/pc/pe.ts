@@ -12,7 +12,7 @@ const IS_TABLE = 0x8000_0000
 const IMAGE_FILE_DLL = 0x2000
 const PE32_PLUS = 0x20b
 
-export const RESOURCE_TYPE = { icon: 3, data: 10, iconGroup: 14 } as const
+export const RESOURCE_TYPE = { icon: 3, data: 10, iconGroup: 14, version: 16, manifest: 24 } as const
 
 interface Section {
   address: number

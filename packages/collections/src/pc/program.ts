@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tells programs and installers by their content, from at most 100 KiB of a file.
 
+import { basename } from 'node:path'
 import { openFile, readAt, readPe, readResource, RESOURCE_TYPE } from './pe.ts'
 import type { PeFile } from './pe.ts'
 
+export const BATCH_FILE: RegExp = /\.(bat|cmd)$/i
 export const PROGRAM_KINDS = ['linux', 'app-image', 'windows'] as const
 export type ProgramKind = (typeof PROGRAM_KINDS)[number]
 /** `mojosetup` is GOG's `.sh`: a makeself archive with a zip file at its end. */
@@ -13,6 +15,9 @@ const START_BYTES = 4_096
 /** NSIS aligns its header to 512 bytes, and some stubs have debug data before it. */
 const OVERLAY_BYTES = 32 * 1024
 const INNO_OFFSETS_RESOURCE = 11_111
+const INSTALLER_NAME = /setup|install|redist|autorun|(?<![a-z])(patch|update)/i
+/** Self-extracting archives of 7-Zip, RAR and Microsoft. Games append zip files, so those do not count. */
+const PACKED_OVERLAY = /7z\xbc\xaf'|^Rar!|^MSCF|^;!@Install@!/
 const PE_MACHINES_X86 = [0x14c, 0x8664]
 const ELF_MACHINES_X86 = [3, 62]
 
@@ -46,6 +51,7 @@ export async function readProgram(path: string): Promise<ProgramFacts | undefine
       bits: start[4] === 1 ? 32 : 64,
       isForeign: ELF_MACHINES_X86.includes(start.readUInt16LE(18)) !== (process.arch === 'x64'),
     }
+  if (BATCH_FILE.test(path)) return { ...usual, kind: 'windows', isScript: true }
   if (!text.startsWith('MZ') || !/\.exe$/i.test(path)) return undefined
   const pe = await readPe(file)
   if (pe === undefined) return { ...usual, kind: 'windows' }
@@ -62,6 +68,30 @@ export async function installerKind(path: string): Promise<InstallerKind | undef
   const text = (await readAt(file, 0, START_BYTES)).toString('latin1')
   const pe = await readPe(file)
   return pe === undefined ? archiveKind(text) : await windowsInstaller(pe, text)
+}
+
+/**
+ * Whether a Windows program seems to install something: by a known signature, its name, its description, the rights that
+ * it asks for, or an archive at its end.
+ * @throws if it cannot be read, or is no regular file
+ */
+export async function mayBeInstaller(path: string): Promise<boolean> {
+  await using file = await openFile(path)
+  const pe = await readPe(file)
+  const hasName = INSTALLER_NAME.test(basename(path))
+  // Many old discs start with an installer for Windows 3, which has an NE header. Wine runs none for DOS.
+  if (pe === undefined)
+    return hasName && String(await readAt(file, (await readAt(file, 60, 4)).readUInt32LE(), 2)) === 'NE'
+  if (hasName || (await installerKind(path)) !== undefined) return true
+  const read = async (type: number, encoding: BufferEncoding): Promise<string> =>
+    (await readResource(pe, { type }, OVERLAY_BYTES))?.toString(encoding) ?? ''
+  return (
+    /setup|install|self-extract/i.test(await read(RESOURCE_TYPE.version, 'utf16le')) ||
+    /level=["']requireAdministrator/.test(
+      (await read(RESOURCE_TYPE.manifest, 'latin1')).replaceAll(/<!--.*?-->/gs, ''),
+    ) ||
+    PACKED_OVERLAY.test((await readAt(file, pe.overlayOffset, START_BYTES)).toString('latin1'))
+  )
 }
 
 function archiveKind(start: string): InstallerKind | undefined {

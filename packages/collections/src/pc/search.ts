@@ -3,11 +3,12 @@
 // names one.
 
 import { posix } from 'node:path'
+import { readSmall } from '../read/files.ts'
 import { folded } from '../read/text.ts'
 import type { Entries, GameFolder } from './game-folder.ts'
 import { readManifests } from './manifests.ts'
 import type { Launch } from './manifests.ts'
-import { readProgram } from './program.ts'
+import { BATCH_FILE, readProgram } from './program.ts'
 import type { ProgramFacts } from './program.ts'
 
 /** Reaches `nestri-windows/drive_c/Program Files/Maker/Game/bin/x64`, and one more. */
@@ -15,6 +16,10 @@ const MAX_DEPTH = 8
 const MAX_FOLDERS_PER_LEVEL = 24
 const MAX_OPENED_FILES = 128
 const MAX_LAUNCHES = 8
+const MAX_BATCH_FILES = 8
+const MAX_BATCH_BYTES = 16 * 1024
+const START_BATCH = /^(play|start|run|launch)([-_ ]?(the )?game)?\.\w+$/i
+const TOOL_BATCH = /server|dedicated|edit|config|debug|safe|build|compile|convert|updat|patch|test|bench|tool/i
 /** Downloads have often lost their mode, so only name and content tell. */
 const PROGRAM_EXTENSION = /\.(exe|appimage|sh|x86(_64)?|x64|amd64|arm64|aarch64|elf|bin\.?\w+)$/i
 /** Such as `game` and `game-1.2-linux`. Assets have such names too, so these are opened last. */
@@ -49,6 +54,7 @@ export class ProgramSearch {
   /** Installers, and programs that this machine cannot run. */
   readonly rejected: Program[] = []
   readonly #folder: GameFolder
+  readonly #batchFiles: string[] = []
   #opened = 0
 
   constructor(folder: GameFolder) {
@@ -67,13 +73,17 @@ export class ProgramSearch {
       const program = isOutermost && named.length === 0 ? bestVariant(ofEngine) : undefined
       if (program !== undefined) return { program }
     }
-    const program = bestVariant(this.candidates) ?? wrapperScript(this.candidates)
+    const batches = await this.#startingBatches()
+    const program =
+      startBatch(batches, this.candidates) ?? bestVariant(this.candidates) ?? wrapperScript(this.candidates)
+    this.candidates.unshift(...batches)
     return program && { program }
   }
 
   /** Fills `candidates` as far as the budget reaches. */
   async findAll(): Promise<void> {
     for await (const level of this.#levels()) await this.#addPrograms(level)
+    this.candidates.unshift(...(await this.#startingBatches()))
   }
 
   /** Undefined if the file is no program, or cannot be read. */
@@ -82,6 +92,22 @@ export class ProgramSearch {
       this.#folder.failure ??= error
     })
     return facts ? { ...facts, path } : undefined
+  }
+
+  /** The batch files that name one of the Windows programs. Those of a DOS game name none. */
+  async #startingBatches(): Promise<Program[]> {
+    const names = this.candidates
+      .filter(({ kind }) => kind === 'windows')
+      .map(({ path }) => folded(posix.parse(path).name))
+    const batches: Program[] = []
+    for (const path of names.length === 0 ? [] : this.#batchFiles.slice(0, MAX_BATCH_FILES)) {
+      const text = folded(String(await readSmall(await this.#folder.use(path), MAX_BATCH_BYTES).catch(() => '')))
+      const words = new Set(text.split(/[\s"\\/@]+|%~dp0/))
+      const isStarting = names.some((name) => words.has(name) || text.includes(`${name}.exe`))
+      const batch = isStarting ? await this.programAt(path) : undefined
+      if (batch !== undefined) batches.push(batch)
+    }
+    return batches
   }
 
   async *#levels(): AsyncGenerator<Entries[]> {
@@ -141,6 +167,7 @@ export class ProgramSearch {
       level.flatMap(({ path, files }) =>
         files.filter((name) => pattern.test(name) && !HELPER_NAME.test(name)).map((name) => posix.join(path, name)),
       )
+    this.#batchFiles.push(...named(BATCH_FILE).filter((path) => !INSTALLER_NAME.test(posix.basename(path))))
     const programs: Program[] = []
     // Half of what is left, so that deeper levels get their turn.
     const paths = [...new Set([...named(PROGRAM_EXTENSION), ...named(BARE_NAME)])]
@@ -157,8 +184,8 @@ export class ProgramSearch {
 }
 
 /** Whether it is an `.exe` for DOS or Windows 3. */
-export function isDosProgram({ kind, bits }: ProgramFacts): boolean {
-  return kind === 'windows' && bits === undefined
+export function isDosProgram({ kind, bits, isScript }: ProgramFacts): boolean {
+  return kind === 'windows' && bits === undefined && !isScript
 }
 
 function isPlayable(program: Program): boolean {
@@ -190,6 +217,19 @@ function bestVariant(programs: readonly Program[]): Program | undefined {
     kind === 'windows' ? (bits === 64 ? 2 : 1) : isScript ? 4 : bits === 64 ? 3 : 0
   const [best, next] = programs.toSorted((a, b) => rankOf(b) - rankOf(a))
   return best === undefined || names.size > 1 || (next && rankOf(next) === rankOf(best)) ? undefined : best
+}
+
+/**
+ * A batch file starts the game if its name says so, or if it is the only one above all programs. Others beside a program
+ * usually start it in a special mode.
+ */
+function startBatch(batches: readonly Program[], programs: readonly Program[]): Program | undefined {
+  if (programs.some(({ kind }) => kind !== 'windows')) return undefined
+  const depthOf = ({ path }: Program): number => path.split('/').length
+  const outermost = Math.min(...programs.map(depthOf))
+  const named = batches.filter((one) => depthOf(one) <= outermost && START_BATCH.test(posix.basename(one.path)))
+  const above = batches.filter((one) => depthOf(one) < outermost && !TOOL_BATCH.test(posix.basename(one.path)))
+  return [named, above].find(({ length }) => length === 1)?.[0]
 }
 
 /** The only script of a Linux game usually sets the path of its libraries, and starts a program beside or below it. */

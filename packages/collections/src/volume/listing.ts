@@ -3,6 +3,7 @@
 // answer holds only text, names of cores and paths inside the volume.
 
 import * as v from 'valibot'
+import { EMULATORS } from '../pc/manifests.ts'
 import type { PcLaunch } from '../pc/pc-game.ts'
 import type { PcChoice } from '../pc/pc-room.ts'
 import { PROGRAM_KINDS } from '../pc/program.ts'
@@ -156,6 +157,8 @@ const pcLaunch = v.object({
   arguments: v.pipe(v.array(text(1_024)), v.maxLength(32)),
   startFolder: v.union([v.literal(''), path]),
   unexecutable: v.pipe(v.array(path), v.maxLength(32)),
+  language: v.optional(text(16)),
+  emulator: v.optional(v.picklist(EMULATORS)),
 })
 
 export const volumeRom: v.GenericSchema<unknown, VolumeRom> = v.object({

@@ -11,7 +11,7 @@ import { graphicsChoice } from './graphics.ts'
 import type { GuestView } from './guests.ts'
 import { accountPairingCommands } from './pairing.ts'
 import type { gatewayCommands, PairingResults } from './pairing.ts'
-import { installRequest, program } from './programs.ts'
+import { installConfirmation, installRequest, program } from './programs.ts'
 import type { InstallerList, ProgramFacts, ProgramList } from './programs.ts'
 import { NETWORKS } from './sandbox.ts'
 import { accountSavesCommands, hostSavesCommands, playerSavesCommands, savesLimits } from './saves.ts'
@@ -263,6 +263,7 @@ export const hostCommands = {
   'list-installers': nothing,
   /** Starts an installation, which `HostView.install` then shows. */
   install: installRequest,
+  'confirm-install': installConfirmation,
   /** Cancels the installation with this id, or clears one that has ended. */
   'end-install': v.object({ id: gameId }),
   'set-network': v.object({ games: gameIds, network: v.picklist([...NETWORKS, 'default']) }),

@@ -2,6 +2,7 @@
 // Downloaded games that a host adds, installs or sets up on the page, on one machine.
 
 import * as v from 'valibot'
+import { LANGUAGES } from './languages.ts'
 
 const MAX_PROGRAM_CHARS = 1_000
 export const MAX_GAME_NAME_CHARS = 80
@@ -13,10 +14,13 @@ const line = v.pipe(
   v.regex(/^\P{Cc}*$/u, 'must be text without control characters'),
 )
 const path = v.pipe(line, v.nonEmpty('is empty'))
+const CODES = LANGUAGES.map(({ code }) => code)
+/** The code of one of `LANGUAGES`. Empty chooses none. */
+const language = v.picklist(['', ...CODES], `must be one of ${CODES.join(', ')}`)
 
 /** A missing optional field stays as it is, and an empty one goes back to its default. */
 export const program = v.object({
-  /** A Linux program or script, an AppImage or an `.exe`. */
+  /** A Linux program or script, an AppImage, an `.exe` or a `.bat`. */
   path,
   /** Spaces separate them, and quotes keep them together. No shell reads them. */
   arguments: line,
@@ -30,6 +34,7 @@ export const program = v.object({
   pauses: v.exactOptional(v.boolean()),
   /** The folder of the host's own Wine or Proton. */
   wine: v.exactOptional(line),
+  language: v.exactOptional(language),
 })
 export type Program = v.InferOutput<typeof program>
 
@@ -49,7 +54,7 @@ export interface ProgramFacts {
 }
 
 export const installRequest = v.object({
-  /** A zip, GOG's `.sh`, an `.exe` or an `.msi`. */
+  /** An archive, a disc image, GOG's `.sh`, an installer for Windows, or a game that is one program. */
   path,
   /** Of a new game. */
   title: v.exactOptional(
@@ -57,12 +62,20 @@ export const installRequest = v.object({
   ),
   /** Instead of `title`: the game that gets this patch or runtime. */
   game: v.exactOptional(v.pipe(v.string(), v.maxLength(63))),
-  /** Runs an Inno Setup file instead of unpacking it. */
+  /** With `game`: installs it again. The result replaces its folder after `confirm-install`. */
+  replaces: v.exactOptional(v.boolean()),
+  /** By default, that of `game`. */
+  language: v.exactOptional(language),
+  /** Shows the wizard of an Inno Setup file, and takes any other `.exe` for an installer. */
   prefersStream: v.exactOptional(v.boolean()),
   /** For an installer that is run. */
   hasInternet: v.exactOptional(v.boolean()),
 })
 export type InstallRequest = v.InferOutput<typeof installRequest>
+
+/** Without `program`, it lets a new installation replace the game's folder. With one of `newPrograms`, the game starts that. */
+export const installConfirmation = v.object({ id: v.pipe(v.string(), v.maxLength(63)), program: v.exactOptional(path) })
+export type InstallConfirmation = v.InferOutput<typeof installConfirmation>
 
 export interface InstallerList extends ProgramList {
   /** The games that can get a patch. */
@@ -80,12 +93,22 @@ export interface InstallView {
   title: string
   path: string
   isPatch: boolean
-  /** `waiting`: for the sessions of the patched game to end. */
-  step: 'unpacking' | 'ready' | 'running' | 'waiting' | 'storing' | 'done' | 'failed'
+  /** `confirming`: it is complete, and may replace the game. `waiting`: for the sessions of the changed game to end. */
+  step: 'unpacking' | 'ready' | 'running' | 'confirming' | 'waiting' | 'storing' | 'done' | 'failed'
   /** Of unpacking, once its size is known. */
   percent?: number
-  /** Why it has failed, or in the step `ready`, why it was not unpacked. */
+  /** Why it has failed, or in the step `ready`, why it did not install by itself. */
   problem?: string
+  /** In the steps `ready` and `running`: the installer needs nobody, and starts when its `person` has no session. */
+  isUnattended?: boolean
+  /** The installer has opened a window, so it may be waiting for an answer. */
+  hasWindow?: boolean
+  /** In the step `ready`: the folder of Windows in which the patched game lies. */
+  windowsFolder?: string
+  /** In the steps `confirming` and `done`: sentences about what the result may lack. */
+  warnings?: string[]
+  /** In the step `done`: the programs that a patch has added, while the game still starts its old one. */
+  newPrograms?: string[]
   /** What the installer's sandbox gets. */
   sandbox?: { folders: string[]; hasInternet: boolean }
   /** The id of the resulting game. */

@@ -113,7 +113,7 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
         isWithoutDesktop = true
         throw error
       })
-      if (screen !== undefined) await windowShown(screen, signal)
+      if (screen !== undefined) await windowShown(screen, signal, windowWaitMs(env))
       wineProblem = processes.wineProblem()
       if (wineProblem !== undefined) throw wineProblem
       processes.adopt(children)
@@ -139,6 +139,11 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
     return wrapper && env[INSTALLING_VARIABLE] === '1' ? installerEnd(explained) : explained
   })
   return { ...running, ended }
+}
+
+/** An unattended installer may work for hours without a window. Its first one tells the host that it may be waiting. */
+function windowWaitMs(env: Variables): number | undefined {
+  return env[INSTALLING_VARIABLE] === '1' ? Infinity : undefined
 }
 
 function prepareWineFolder(env: Variables, log: Logger): void {

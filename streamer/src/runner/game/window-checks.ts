@@ -10,9 +10,9 @@ const WINDOW_MS = 30_000
 const POLL_MS = 50
 const CHECK_MS = 5_000
 
-/** Resolves at the first window, or after WINDOW_MS without one. */
-export async function windowShown(screen: Screen, signal: AbortSignal): Promise<void> {
-  const end = performance.now() + WINDOW_MS
+/** Resolves at the first window, or after `waitMs` without one. */
+export async function windowShown(screen: Screen, signal: AbortSignal, waitMs: number = WINDOW_MS): Promise<void> {
+  const end = performance.now() + waitMs
   const hasWindow = async (): Promise<boolean> =>
     await screen.hasWindow().catch((error: unknown) => {
       if (isDesktopBusy(error)) return false

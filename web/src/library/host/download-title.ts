@@ -16,7 +16,7 @@ export function titleOfDownload(path: string): string {
       .replace(VERSION, '')
       .split(/[-_ ]+/)
       .filter((word) => word !== '' && !NO_TITLE.test(word))
-  const own = wordsOf(file.replace(/(\.tar)?\.\w+$/i, ''))
+  const own = wordsOf(file.replace(/(\.(tar|zip|7z|part\d+))?\.\w+$/i, ''))
   return (own.length > 0 ? own : wordsOf(folder))
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1))
     .join(' ')

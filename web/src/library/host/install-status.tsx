@@ -23,6 +23,7 @@ const HEADINGS: Record<InstallView['step'], string> = {
   unpacking: 'Unpacking',
   ready: 'Ready to install',
   running: 'Installing',
+  confirming: 'Ready to replace',
   waiting: 'Waiting to update',
   storing: 'Storing',
   done: 'Installed',
@@ -30,7 +31,7 @@ const HEADINGS: Record<InstallView['step'], string> = {
 }
 
 export function InstallStatus({ install, game, onShare }: InstallStatusProps): VNode {
-  const { id, title, step, isPatch, percent, person, sandbox } = install
+  const { id, title, step, isPatch, percent, person, sandbox, isUnattended, warnings = [] } = install
   const isMine = person === store.state?.me.handle
   const end = (): void => act('end-install', { id })
   const share = (found: FoundView): void => {
@@ -44,32 +45,82 @@ export function InstallStatus({ install, game, onShare }: InstallStatusProps): V
       </h2>
       <p role="status">{statusText(install, game)}</p>
       {step === 'unpacking' && <progress aria-label="Unpacked" max={100} {...(percent ? { value: percent } : {})} />}
-      {sandbox && isMine && <Warning {...sandbox} />}
+      {warnings.map((warning) => (
+        <p key={warning} class="callout">
+          {warning}
+        </p>
+      ))}
+      {sandbox && isMine && !isUnattended && <Warning {...sandbox} windowsFolder={install.windowsFolder} />}
       <div class="actions">
+        <Answers install={install} />
         {isMine && <InstallerButton install={install} />}
         {game?.isShared === false && game.problem === undefined && (
           <Button kind="primary" onClick={() => share(game)}>
             Share it
           </Button>
         )}
-        <Button onClick={end}>{step === 'done' || step === 'failed' ? 'OK' : 'Cancel'}</Button>
+        <Button onClick={end}>{endText(install)}</Button>
       </div>
     </section>
   )
 }
 
-function statusText({ step, path, problem, isPatch, percent }: InstallView, game: FoundView | undefined): string {
+function endText({ step, newPrograms }: InstallView): string {
+  if (newPrograms !== undefined) return 'Keep the old program'
+  return step === 'done' || step === 'failed' ? 'OK' : 'Cancel'
+}
+
+function statusText(install: InstallView, game: FoundView | undefined): string {
+  const { step, path, problem, percent, isUnattended } = install
   const file = path.slice(path.lastIndexOf('/') + 1)
   if (step === 'failed') return `${file}: ${sentence(problem ?? '')} Nothing was changed.`
+  if (isUnattended) return unattendedText(file, install)
+  if (step === 'confirming')
+    return "The new installation is complete. It replaces all files in the game's folder, also patches and what you have added. Everybody keeps their saved games."
   if (step === 'ready') return `${file} has to be run once. ${sentence(problem ?? '')}`
   if (step === 'waiting') return 'People are playing it. It changes when they have finished; nobody else can start it.'
   if (step !== 'done') return percent ? `${file}: ${percent}%` : file
-  if (game?.problem !== undefined) return `It cannot start yet: ${game.problem}. See Edit in its row below.`
-  if (isPatch) return 'Everybody gets the change at their next start, and keeps their saved games.'
-  return game?.isShared ? 'It is shared, as an earlier game of this name was.' : 'It stays hidden until you share it.'
+  return doneText(install, game)
 }
 
-function Warning({ folders, hasInternet }: NonNullable<InstallView['sandbox']>): VNode {
+function unattendedText(file: string, { step, hasWindow }: InstallView): string {
+  if (step === 'ready') return `${file} starts by itself when you play nothing else and a session is free.`
+  if (hasWindow)
+    return `${file} has opened a window, and may be waiting for your answer. What you type there is shared with all players.`
+  return `${file} runs by itself. You can close this page.`
+}
+
+function doneText({ isPatch, newPrograms }: InstallView, game: FoundView | undefined): string {
+  if (newPrograms !== undefined)
+    return 'It has added a program, but the game still starts its old one. Which should it start?'
+  if (game?.problem !== undefined) return `It cannot start yet: ${game.problem}. See Edit in its row below.`
+  if (isPatch) return 'Everybody gets the change at their next start, and keeps their saved games.'
+  return game?.isShared ? 'It is shared as before.' : 'It stays hidden until you share it.'
+}
+
+function Answers({ install: { id, step, newPrograms = [] } }: { install: InstallView }): VNode {
+  return (
+    <>
+      {step === 'confirming' && (
+        <Button kind="primary" onClick={() => act('confirm-install', { id })}>
+          Replace the game's files
+        </Button>
+      )}
+      {newPrograms.map((program) => (
+        <Button key={program} onClick={() => act('confirm-install', { id, program })}>
+          Start <bdi>{program}</bdi> from now on
+        </Button>
+      ))}
+    </>
+  )
+}
+
+type WarningProps = NonNullable<InstallView['sandbox']> & { windowsFolder: string | undefined }
+
+function Warning({ folders, hasInternet, windowsFolder }: WarningProps): VNode {
+  const where = windowsFolder
+    ? `If it asks for the game's folder, that is ${windowsFolder}.`
+    : 'Keep the folder that it proposes.'
   return (
     <>
       <p class="callout">
@@ -77,7 +128,7 @@ function Warning({ folders, hasInternet }: NonNullable<InstallView['sandbox']>):
         with all its players.
       </p>
       <div>
-        <p>It opens on this page. Keep the folder that it proposes, and close it at the end. It can reach:</p>
+        <p>It opens on this page. {where} Close it at the end. It can reach:</p>
         <Facts
           label="What the installer can reach"
           texts={[NETWORK_TEXTS[hasInternet ? 'internet' : 'none'], ...folders]}
@@ -87,8 +138,9 @@ function Warning({ folders, hasInternet }: NonNullable<InstallView['sandbox']>):
   )
 }
 
-function InstallerButton({ install: { id, title, step } }: { install: InstallView }): VNode | null {
-  if (step === 'running')
+function InstallerButton({ install }: { install: InstallView }): VNode | null {
+  const { id, title, step, isUnattended, hasWindow } = install
+  if (step === 'running' && (hasWindow || !isUnattended))
     return (
       <Link class="button primary" href="?play">
         Show the installer
@@ -96,6 +148,7 @@ function InstallerButton({ install: { id, title, step } }: { install: InstallVie
     )
   if (step !== 'ready') return null
   const session = store.state?.session
+  if (isUnattended && session?.game === id) return null
   const start = (): void => play({ id, title, seats: 1, home: 'none' }, { replace: true })
   if (session !== undefined && session.game !== id)
     return (

@@ -7,6 +7,7 @@ import { useState } from 'preact/hooks'
 import { send } from '../data/portal.ts'
 import { Button, Field, Switch } from './controls.tsx'
 import { useAnswer } from './hooks.ts'
+import { LanguagePicker } from './language-picker.tsx'
 import { PathField } from './path-field.tsx'
 
 type TextField = 'arguments' | 'folder' | 'startFolder' | 'variables' | 'wine'
@@ -52,11 +53,13 @@ export function ProgramFields({ game, isAdded, value, onChange, onInstall }: Pro
       )}
       {field('arguments', 'Arguments', 'None')}
       {isAdded && facts?.folder && field('folder', 'Folder that the game sees', facts.folder)}
+      <LanguagePicker value={value.language ?? ''} onChange={(language) => onChange({ ...value, language })} />
       {showsAll ? (
         <>
           {field('startFolder', 'Start folder', "The program's folder")}
           {field('variables', 'Variables', 'NAME=VALUE OTHER="a b"')}
-          {/\.exe["']?$/i.test(path.trim()) && field('wine', 'Folder of your own Wine or Proton', "The system's Wine")}
+          {/\.(exe|bat|cmd)["']?$/i.test(path.trim()) &&
+            field('wine', 'Folder of your own Wine or Proton', "The system's Wine")}
           <Switch label="Pause without players" value={pauses} onChange={(on) => onChange({ ...value, pauses: on })} />
         </>
       ) : (

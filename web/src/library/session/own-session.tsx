@@ -72,6 +72,12 @@ function useScreenAfter(session: SessionView | undefined): string {
   return lastGame.current.startsWith(INSTALL_PREFIX) ? '?host=games' : './'
 }
 
+function needsNoInput({ game, isPaused, visitors }: SessionView): boolean {
+  // This page does not see the others' input. The portal does, and announces the end.
+  const hasCompany = visitors.some(({ role, isHere }) => role === 'player' && isHere)
+  return isPaused === true || hasCompany || game.startsWith(INSTALL_PREFIX)
+}
+
 function Running({ session }: { session: SessionView }): VNode {
   const [video, setVideo] = useState<'awaited' | 'shown' | 'refused'>('awaited')
   const [hasAnswer, isRefused] = [video !== 'awaited', video === 'refused']
@@ -83,9 +89,7 @@ function Running({ session }: { session: SessionView }): VNode {
   isScreen.current = isScreenOnly(session, store.state?.me.device) ?? isScreen.current
   const isStarting = !hasAnswer && session.step !== 'ready'
   const blind = useBlindPlayer(session)
-  // This page does not see the others' input. The portal does, and announces the end.
-  const hasCompany = session.visitors.some(({ role, isHere }) => role === 'player' && isHere)
-  const { activity, isAsked, stay } = useUntouched(session.isPaused === true || hasCompany)
+  const { activity, isAsked, stay } = useUntouched(needsNoInput(session))
   const nowMs = useNowMs()
   useNotices(session, blind, nowMs)
   const close = (): void => setDialog(undefined)
