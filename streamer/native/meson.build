@@ -96,6 +96,7 @@ core_sources = files(
   'input/gamepad_mapper.cpp',
   'input/input_hub.cpp',
   'input/keyboard_layout.cpp',
+  'input/typist.cpp',
   'input/letterbox.cpp',
   'input/pointer_trail.cpp',
   'loopback/clip_decoder.cpp',

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "keyboard_layout.h"
 
-#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 
@@ -10,30 +9,12 @@ namespace {
 
 /// XKB's keycodes are those of X11: evdev codes and eight.
 constexpr uint32_t kKeycodeOffset = 8;
-/// X11 knows no higher one, and most programs are X11 programs.
-constexpr uint32_t kHighestKeycode = 255;
 constexpr uint16_t kCapsLock = 58;
 constexpr uint16_t kNumLock = 69;
 
-/// The name of the keysym that types a character; empty where none does.
-std::string keysymName(char32_t character) {
-  switch (character) {
-    case '\n':
-    case '\r':
-      return "Return";
-    case '\t':
-      return "Tab";
-    case '\b':
-    case 0x7F:
-      return "BackSpace";
-    default:
-      break;
-  }
-  if (character < 0x20 || (character >= 0x80 && character < 0xA0))
-    return "NoSymbol";
+std::string keysymName(uint32_t keysym) {
   char name[16];
-  // By its number also where an older name exists: some toolkits know those badly.
-  std::snprintf(name, sizeof(name), "U%04X", static_cast<unsigned>(character));
+  std::snprintf(name, sizeof(name), "0x%x", keysym);
   return name;
 }
 
@@ -53,23 +34,19 @@ Result<KeyboardLayout> KeyboardLayout::open(const std::string& name) {
   if (!opened.keymap_)
     return fail("ERR_INPUT", "there is no keyboard layout " + name + "; XKB's names are meant, such as de or us(intl)");
   opened.state_.reset(xkb_state_new(opened.keymap_.get()));
-  for (uint32_t keycode = kHighestKeycode; keycode > kKeycodeOffset; --keycode) {
-    const bool hasName = xkb_keymap_key_get_name(opened.keymap_.get(), keycode) != nullptr;
-    if (hasName && xkb_keymap_num_layouts_for_key(opened.keymap_.get(), keycode) == 0)
-      opened.spareCodes_.push_back(static_cast<uint16_t>(keycode - kKeycodeOffset));
-  }
   return opened;
 }
 
-std::string KeyboardLayout::text(std::span<const char32_t> characters) const {
+std::string KeyboardLayout::text(std::span<const KeySymbols> spareKeys) const {
   char* raw = xkb_keymap_get_as_string(keymap_.get(), XKB_KEYMAP_FORMAT_TEXT_V1);
   std::string map(raw != nullptr ? raw : "");
   std::free(raw);
   std::string keys;
-  for (size_t i = 0; i < std::min(characters.size(), spareCodes_.size()); ++i) {
-    const char* key = xkb_keymap_key_get_name(keymap_.get(), spareCodes_[i] + kKeycodeOffset);
-    keys += std::string("\tkey <") + key + "> { [ " + keysymName(characters[i]) + ", " + keysymName(characters[i]) +
-            " ] };\n";
+  uint32_t keycode = kFirstSpareKey + kKeycodeOffset;
+  for (const auto& [plain, shifted] : spareKeys) {
+    if (const char* key = xkb_keymap_key_get_name(keymap_.get(), keycode++))
+      keys += std::string("\treplace key <") + key + "> { type = \"TWO_LEVEL\", [ " + keysymName(plain) + ", " +
+              keysymName(shifted) + " ] };\n";
   }
   // Symbols are the last section: its end is the last but one.
   const size_t end = map.rfind("};");
@@ -77,6 +54,23 @@ std::string KeyboardLayout::text(std::span<const char32_t> characters) const {
   if (endOfSymbols != std::string::npos)
     map.insert(endOfSymbols, keys);
   return map;
+}
+
+KeyboardState KeyboardLayout::state() const {
+  const auto isLocked = [this](const char* modifier) {
+    return xkb_state_mod_name_is_active(state_.get(), modifier, XKB_STATE_MODS_LOCKED) > 0;
+  };
+  KeyboardState state{.keys = std::vector<KeySymbols>(kLastLayoutKey + 1),
+                      .capsLock = isLocked(XKB_MOD_NAME_CAPS),
+                      .numLock = isLocked(XKB_MOD_NAME_NUM)};
+  for (uint32_t code = 1; code <= kLastLayoutKey; ++code) {
+    for (uint32_t level = 0; level < 2; ++level) {
+      const xkb_keysym_t* keysyms = nullptr;
+      if (xkb_keymap_key_get_syms_by_level(keymap_.get(), code + kKeycodeOffset, 0, level, &keysyms) == 1)
+        state.keys[code][level] = *keysyms;
+    }
+  }
+  return state;
 }
 
 void KeyboardLayout::press(uint16_t evdevCode, bool pressed) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "native/base/error.h"
+#include "typist.h"
 
 #include <xkbcommon/xkbcommon.h>
 
@@ -11,7 +12,6 @@
 #include <memory>
 #include <span>
 #include <string>
-#include <vector>
 
 namespace nestri {
 
@@ -28,10 +28,9 @@ class KeyboardLayout {
   /// `name` is a layout of XKB with an optional variant: `de`, `us(dvorak)`. Empty = `us`.
   static Result<KeyboardLayout> open(const std::string& name);
 
-  /// Evdev codes of keys that mean nothing in the layout.
-  [[nodiscard]] const std::vector<uint16_t>& spareCodes() const { return spareCodes_; }
-  /// The map as text. The first spare keys type these characters, whatever else is pressed.
-  [[nodiscard]] std::string text(std::span<const char32_t> characters) const;
+  /// The map as text, with these meanings for the keys from kFirstSpareKey on.
+  [[nodiscard]] std::string text(std::span<const KeySymbols> spareKeys) const;
+  [[nodiscard]] KeyboardState state() const;
 
   /// Takes note of a key by its evdev code.
   void press(uint16_t evdevCode, bool pressed);
@@ -49,7 +48,6 @@ class KeyboardLayout {
 
   std::unique_ptr<xkb_keymap, Unref<&xkb_keymap_unref>> keymap_;
   std::unique_ptr<xkb_state, Unref<&xkb_state_unref>> state_;
-  std::vector<uint16_t> spareCodes_;
 };
 
 }  // namespace nestri

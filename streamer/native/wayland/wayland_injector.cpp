@@ -2,8 +2,8 @@
 #include "wayland_injector.h"
 
 #include "input/keyboard_layout.h"
+#include "input/typist.h"
 #include "native/base/monotonic.h"
-#include "native/input/input_decoder.h"
 #include "native/input/keymap.h"
 #include "wayland_connection.h"
 #include "wayland_protocols.h"
@@ -11,7 +11,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -23,8 +22,6 @@ namespace {
 /// How far a notch scrolls, as libinput has it.
 constexpr int kNotchLength = 15;
 constexpr uint32_t kExtent = 65535;
-/// Characters that stay on spare keys: each change of the map makes all programs read it anew.
-constexpr size_t kTypingKeys = 16;
 
 uint32_t nowMs() {
   return static_cast<uint32_t>(monotonicMs());
@@ -91,6 +88,7 @@ class WaylandInjector final : public InputInjector {
   }
 
   void key(uint16_t evdevCode, bool pressed) override {
+    typist_.noteKey(evdevCode, pressed);
     if (!isKeyCode(evdevCode) || !isReady())
       return;
     layout_.press(evdevCode, pressed);
@@ -138,21 +136,15 @@ class WaylandInjector final : public InputInjector {
     if (!opened)
       return;
     layout_ = std::move(*opened);
-    typing_.clear();
+    spareKeys_.clear();
+    typist_.forgetSpareKeys();
     if (isReady())
       sendMap();
   }
 
   void text(std::string_view utf8) override {
-    if (!isReady())
-      return;
-    std::vector<char32_t> characters;
-    while (const auto character = firstUtf8(utf8)) {
-      utf8.remove_prefix(character->lengthBytes);
-      characters.push_back(character->value);
-    }
-    for (size_t typed = 0; typed < characters.size();)
-      typed += typeSome(std::span(characters).subspan(typed));
+    if (isReady())
+      typist_.type(utf8, layout_.state());
   }
 
   void flush() override {
@@ -195,7 +187,7 @@ class WaylandInjector final : public InputInjector {
   }
 
   void sendMap() {
-    const std::string map = layout_.text(typing_);
+    const std::string map = layout_.text(spareKeys_);
     const int file = memfd_create("nestri-keymap", MFD_CLOEXEC);
     // With its terminating zero, as the protocol has it.
     const size_t bytes = map.size() + 1;
@@ -222,39 +214,18 @@ class WaylandInjector final : public InputInjector {
     return sum % kNotch;
   }
 
-  /// Types as many characters as spare keys can hold at once, and returns how many.
-  size_t typeSome(std::span<const char32_t> characters) {
-    const size_t room = std::min(layout_.spareCodes().size(), kTypingKeys);
-    if (room == 0)
-      return characters.size();
-    std::vector<char32_t> wanted;
-    size_t count = 0;
-    for (; count < characters.size(); ++count) {
-      if (std::ranges::find(wanted, characters[count]) != wanted.end())
-        continue;
-      if (wanted.size() == room)
-        break;
-      wanted.push_back(characters[count]);
-    }
-    const auto isMapped = [this](char32_t one) { return std::ranges::find(typing_, one) != typing_.end(); };
-    if (!std::ranges::all_of(wanted, isMapped)) {
-      typing_ = std::move(wanted);
+  void bindSpareKeys(std::span<const KeySymbols> keys) {
+    spareKeys_.assign(keys.begin(), keys.end());
+    if (isReady())
       sendMap();
-    }
-    for (const char32_t character : characters.first(count)) {
-      const auto place = static_cast<size_t>(std::ranges::find(typing_, character) - typing_.begin());
-      sendKey(layout_.spareCodes()[place], true);
-      sendKey(layout_.spareCodes()[place], false);
-    }
-    return count;
   }
 
   const std::string display_;
   KeyboardLayout layout_;
   std::unique_ptr<Devices> devices_;
   std::chrono::steady_clock::time_point reconnectAt_{};
-  /// What spare keys type at present, in their order.
-  std::vector<char32_t> typing_;
+  std::vector<KeySymbols> spareKeys_;
+  Typist typist_{*this, [this](std::span<const KeySymbols> keys) { bindSpareKeys(keys); }};
   std::optional<Modifiers> sent_;
   int wheelX_ = 0;
   int wheelY_ = 0;

@@ -2,12 +2,14 @@
 
 #include "x11_connection.h"
 
+#include "native/input/keymap.h"
 #include "x11_requests.h"
 
 #include <poll.h>
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstddef>
 
 namespace nestri {
@@ -23,6 +25,8 @@ constexpr uint8_t kUseExtensionOpcode = 0;
 constexpr uint8_t kLatchLockStateOpcode = 5;
 /// Num Lock is the second modifier in all keymaps of xkeyboard-config.
 constexpr uint8_t kNumLockMask = XCB_MOD_MASK_2;
+/// XKB's bits for the active layout, if a keymap has several.
+constexpr uint16_t kGroupMask = 0x6000;
 /// How long a server is waited for that does not read. Then nothing is sent until it does.
 constexpr int kServerTimeoutMs = 1000;
 
@@ -129,13 +133,46 @@ void X11Connection::notify(xcb_window_t window) {
   xcb_send_event(connection_, 0, window, 0, reinterpret_cast<const char*>(&event));
 }
 
-void X11Connection::mapKeycodes(uint8_t first, std::span<const uint32_t> keysyms) {
-  if (keysyms.empty() || !canSend())
-    return;
-  std::vector<xcb_keysym_t> both;
-  for (const uint32_t keysym : keysyms)
-    both.insert(both.end(), 2, keysym);
-  xcb_change_keyboard_mapping(connection_, static_cast<uint8_t>(keysyms.size()), first, 2, both.data());
+void X11Connection::mapKeycodes(uint8_t first, std::span<const KeySymbols> keys) {
+  if (!keys.empty() && canSend())
+    xcb_change_keyboard_mapping(connection_, static_cast<uint8_t>(keys.size()), first, 2, keys.front().data());
+}
+
+KeyboardState X11Connection::readKeyboard() {
+  if (!canSend())
+    return {};
+  const MallocPtr<xcb_query_pointer_reply_t> pointer{
+      static_cast<xcb_query_pointer_reply_t*>(awaitReply(xcb_query_pointer(connection_, root_).sequence))};
+  if (!pointer)
+    return {};
+  KeyboardState state{
+      .keys = {}, .capsLock = (pointer->mask & XCB_MOD_MASK_LOCK) != 0, .numLock = (pointer->mask & kNumLockMask) != 0};
+  const MallocPtr<xcb_get_keyboard_mapping_reply_t> map{static_cast<xcb_get_keyboard_mapping_reply_t*>(
+      awaitReply(xcb_get_keyboard_mapping(connection_, xKeycode(1), kLastLayoutKey).sequence))};
+  const size_t width = map ? map->keysyms_per_keycode : 0;
+  if (width < 2 || map->length < width * kLastLayoutKey || (pointer->mask & kGroupMask) != 0)
+    return state;
+  const xcb_keysym_t* keysyms = xcb_get_keyboard_mapping_keysyms(map.get());
+  state.keys.resize(kLastLayoutKey + 1);
+  for (size_t code = 1; code <= kLastLayoutKey; ++code)
+    state.keys[code] = {keysyms[(code - 1) * width], keysyms[((code - 1) * width) + 1]};
+  return state;
+}
+
+void* X11Connection::awaitReply(unsigned sequence) {
+  xcb_flush(connection_);
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(kServerTimeoutMs);
+  void* reply = nullptr;
+  while (xcb_poll_for_reply(connection_, sequence, &reply, nullptr) == 0) {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
+    if (left.count() <= 0) {
+      xcb_discard_reply(connection_, sequence);
+      break;
+    }
+    pollfd socket{xcb_get_file_descriptor(connection_), POLLIN, 0};
+    poll(&socket, 1, static_cast<int>(left.count()));
+  }
+  return reply;
 }
 
 void X11Connection::flush() {

@@ -12,12 +12,10 @@
 #include <string>
 #include <vector>
 
+#include "input/typist.h"
 #include "native/base/error.h"
 
 namespace nestri {
-
-/// From here on keys are those of browsers, cameras and the like, which no game asks for and no page sends.
-inline constexpr uint8_t kFirstTypingKeycode = 203;
 
 class X11Connection {
  public:
@@ -31,8 +29,8 @@ class X11Connection {
   /// Size of the screen in pixels, as the server told last.
   int widthPx() const { return widthPx_; }
   int heightPx() const { return heightPx_; }
-  /// Number of the last keycode; all from kFirstTypingKeycode on may be given any meaning.
-  [[nodiscard]] uint8_t lastKeycode() const { return xcb_get_setup(connection_)->max_keycode; }
+  /// Asks the server, because the runner or the game sets the layout. It has no keys if the server does not answer.
+  KeyboardState readKeyboard();
 
   void fakeKey(uint8_t keycode, bool pressed);
   void fakeButton(uint8_t button, bool pressed);
@@ -41,8 +39,8 @@ class X11Connection {
   void notify(xcb_window_t window);
   /// Switches Caps Lock and Num Lock on or off, whatever they were. Does nothing where the server lacks XKEYBOARD.
   void setLocks(bool caps, bool num);
-  /// Makes keycodes from `first` on mean these, with and without Shift.
-  void mapKeycodes(uint8_t first, std::span<const uint32_t> keysyms);
+  /// Makes keycodes from `first` on mean these.
+  void mapKeycodes(uint8_t first, std::span<const KeySymbols> keys);
   /// Sends what has been asked for and takes in what the server has told. Does not wait for answers.
   void flush();
   /// Takes in what the server has reported, such as a new screen size. Does not wait.
@@ -52,6 +50,8 @@ class X11Connection {
   X11Connection(xcb_connection_t* connection, const xcb_screen_t& screen);
   void fakeInput(uint8_t type, uint8_t detail, int x, int y);
   bool canSend();
+  /// The caller frees the reply. Null after an error or a timeout.
+  void* awaitReply(unsigned sequence);
   void openKeyboardExtension();
 
   xcb_connection_t* connection_;

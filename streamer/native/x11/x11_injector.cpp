@@ -2,44 +2,17 @@
 
 #include "x11_injector.h"
 
-#include <algorithm>
-#include <array>
 #include <chrono>
 #include <cmath>
 #include <optional>
-#include <thread>
-#include <vector>
 
-#include "native/input/input_decoder.h"
+#include "input/typist.h"
 #include "native/input/keymap.h"
 #include "x11_connection.h"
 #include "x11_focus.h"
 
 namespace nestri {
 namespace {
-
-/// Time that programs get to read a key before it types something else.
-constexpr std::chrono::milliseconds kReading{200};
-
-/// The keysym of a character, or 0 where it types nothing (X11 protocol, appendix A: Latin-1 is the character itself,
-/// Unicode has an offset).
-uint32_t keysymOf(char32_t character) {
-  switch (character) {
-    case '\n':
-    case '\r':
-      return 0xFF0D;  // Return
-    case '\t':
-      return 0xFF09;  // Tab
-    case '\b':
-    case 0x7F:
-      return 0xFF08;  // BackSpace
-    default:
-      break;
-  }
-  if (character < 0x20 || (character >= 0x80 && character < 0xA0))
-    return 0;
-  return character <= 0xFF ? character : 0x01000000U + character;
-}
 
 class X11Injector final : public InputInjector {
  public:
@@ -50,6 +23,7 @@ class X11Injector final : public InputInjector {
   }
 
   void key(uint16_t evdevCode, bool pressed) override {
+    typist_.noteKey(evdevCode, pressed);
     if (const uint8_t keycode = xKeycode(evdevCode); keycode != 0 && isReady())
       connection_->fakeKey(keycode, pressed);
   }
@@ -88,22 +62,11 @@ class X11Injector final : public InputInjector {
       connection_->setLocks(caps, num);
   }
 
-  /// The new layout has replaced what the typing keys meant.
-  void layout(const std::string& /*name*/) override { typingKeysyms_.clear(); }
+  void layout(const std::string& /*name*/) override { typist_.forgetSpareKeys(); }
 
   void text(std::string_view utf8) override {
-    if (!isReady())
-      return;
-    std::vector<uint32_t> keysyms;
-    while (const auto character = firstUtf8(utf8)) {
-      utf8.remove_prefix(character->lengthBytes);
-      if (const uint32_t keysym = keysymOf(character->value); keysym != 0)
-        keysyms.push_back(keysym);
-    }
-    if (typingKeysyms_.empty() && connection_->lastKeycode() > kFirstTypingKeycode)
-      typingKeysyms_.resize(connection_->lastKeycode() - kFirstTypingKeycode + 1U);
-    for (size_t typed = 0; typed < keysyms.size() && !typingKeysyms_.empty();)
-      typed += typeSome(std::span(keysyms).subspan(typed));
+    if (isReady())
+      typist_.type(utf8, connection_->readKeyboard());
   }
 
   void flush() override {
@@ -120,7 +83,7 @@ class X11Injector final : public InputInjector {
     if (now < reconnectAt_)
       return false;
     reconnectAt_ = now + kReconnect;
-    typingKeysyms_.clear();
+    typist_.forgetSpareKeys();
     auto opened = X11Connection::open(display_);
     connection_ = opened ? std::move(*opened) : nullptr;
     return connection_ != nullptr;
@@ -140,60 +103,16 @@ class X11Injector final : public InputInjector {
     return static_cast<int>(std::lround(position * (sizePx - 1) / 65535.0));
   }
 
-  /// Types as many characters as can be mapped at once, and returns how many. All in one change, because window
-  /// managers and toolkits take long to read the map anew. They read it after the key event, so that a key must not get
-  /// its next meaning soon after it was used: half of them change at a time, in turn.
-  size_t typeSome(std::span<const uint32_t> keysyms) {
-    const size_t half = typingKeysyms_.size() / 2;
-    const std::span changing(typingKeysyms_.begin() + static_cast<ptrdiff_t>(isSecondHalf_ ? half : 0), half);
-    const std::span staying(typingKeysyms_.begin() + static_cast<ptrdiff_t>(isSecondHalf_ ? 0 : half), half);
-    const auto keycodeOf = [&](const auto& found) {
-      return static_cast<uint8_t>(kFirstTypingKeycode + (&*found - typingKeysyms_.data()));
-    };
-    std::vector<uint8_t> keycodes;
-    size_t changed = 0;
-    for (const uint32_t keysym : keysyms) {
-      if (const auto kept = std::ranges::find(staying, keysym); kept != staying.end()) {
-        keycodes.push_back(keycodeOf(kept));
-        continue;
-      }
-      const auto fresh = changing.first(changed);
-      if (std::ranges::find(fresh, keysym) == fresh.end()) {
-        if (changed == half)
-          break;
-        changing[changed++] = keysym;
-      }
-      keycodes.push_back(keycodeOf(std::ranges::find(changing, keysym)));
-    }
-    if (changed > 0) {
-      waitForReaders();
-      connection_->mapKeycodes(keycodeOf(changing.begin()), changing.first(changed));
-      isSecondHalf_ = !isSecondHalf_;
-    }
-    for (const uint8_t keycode : keycodes) {
-      connection_->fakeKey(keycode, true);
-      connection_->fakeKey(keycode, false);
-    }
-    return keycodes.size();
-  }
-
-  /// Only texts of many different characters come here twice in so short a time.
-  void waitForReaders() {
-    const auto now = std::chrono::steady_clock::now();
-    if (now < changedAt_[0] + kReading)
-      std::this_thread::sleep_until(changedAt_[0] + kReading);
-    changedAt_ = {changedAt_[1], std::chrono::steady_clock::now()};
+  void bindSpareKeys(std::span<const KeySymbols> keys) {
+    if (isReady())
+      connection_->mapKeycodes(xKeycode(kFirstSpareKey), keys);
   }
 
   const std::string display_;
   std::unique_ptr<X11Connection> connection_;
   std::optional<X11Focus> focus_;
   std::chrono::steady_clock::time_point reconnectAt_{};
-  /// What the keycodes from kFirstTypingKeycode on type.
-  std::vector<uint32_t> typingKeysyms_;
-  /// Which half changes next, and when the last two changes were, the older one first.
-  bool isSecondHalf_ = false;
-  std::array<std::chrono::steady_clock::time_point, 2> changedAt_{};
+  Typist typist_{*this, [this](std::span<const KeySymbols> keys) { bindSpareKeys(keys); }};
   int wheelX_ = 0;
   int wheelY_ = 0;
 };

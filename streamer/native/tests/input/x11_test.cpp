@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <doctest/doctest.h>
+#include <linux/input-event-codes.h>
 
 #include <thread>
 #include <vector>
 
 #include "input/input_hub.h"
+#include "input/typist.h"
 #include "x11/x11_injector.h"
 #include "xvfb.h"
 
@@ -103,25 +105,39 @@ TEST_CASE_FIXTURE(Desktop, "relative motion is added to where the pointer is") {
   CHECK(window.pointer() == Window::Point{20, 45});
 }
 
-TEST_CASE_FIXTURE(Desktop, "text is typed, also characters that no key has") {
-  injector->text("a\u00e9\u20ac\n");
+TEST_CASE_FIXTURE(Desktop, "text is typed on the layout's own keys, and on spare keys if it has none") {
+  injector->text("wW\u00e9\u20ac\n");
   injector->flush();
-  for (const uint32_t expected : {0x61U, 0xE9U, 0x010020ACU, 0xFF0DU}) {
-    const int keycode = window.nextDetail(XCB_KEY_PRESS);
-    REQUIRE(keycode != 0);
-    CHECK(window.keysym(static_cast<uint8_t>(keycode)) == expected);
+  constexpr int kSpare = kFirstSpareKey;
+  for (const int expected : {KEY_W, KEY_LEFTSHIFT, KEY_W, kSpare, KEY_LEFTSHIFT, kSpare, KEY_ENTER})
+    CHECK(window.nextDetail(XCB_KEY_PRESS) == expected + 8);
+  CHECK(window.keysym(kSpare + 8) == 0xE9U);
+  CHECK(window.keysym(kSpare + 8, 1) == 0x010020ACU);
+}
+
+TEST_CASE_FIXTURE(Desktop, "Caps Lock and a held Shift do not change a text, and are back after it") {
+  injector->locks(true, false);
+  injector->key(KEY_RIGHTSHIFT, true);
+  injector->text("w");
+  injector->key(kKeyW, true);
+  injector->flush();
+  std::vector<int> states;
+  while (const Event event = window.next(XCB_KEY_PRESS, 300ms)) {
+    if (const auto* key = reinterpret_cast<xcb_key_press_event_t*>(event.get()); key->detail == kKeyW + 8)
+      states.push_back(key->state);
   }
+  CHECK(states == std::vector<int>{0, XCB_MOD_MASK_LOCK | XCB_MOD_MASK_SHIFT});
 }
 
 TEST_CASE_FIXTURE(Desktop,
                   "a text changes the keyboard's map a few times only: window managers take long to read it anew") {
-  injector->text("a");
+  injector->text("\u00e0");
   injector->flush();
   int changesOfOne = 0;
   while (window.next(XCB_MAPPING_NOTIFY, 100ms))
     ++changesOfOne;
   REQUIRE(changesOfOne > 0);
-  injector->text("bcdefghijklmnopqrs");
+  injector->text("абвгдежзиклмнопрст");
   injector->flush();
   int changes = 0;
   while (window.next(XCB_MAPPING_NOTIFY, 100ms))
@@ -235,6 +251,8 @@ TEST_CASE("a display that has stopped reading does not hold up its caller") {
   for (int i = 0; i < 50'000; ++i) {
     (*opened)->relative(1, 1);
     (*opened)->flush();
+    if (i == 0)
+      (*opened)->text("w");
   }
   CHECK(std::chrono::steady_clock::now() - start < 5s);
 }

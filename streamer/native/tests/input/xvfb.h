@@ -144,11 +144,11 @@ class Window {
     return reply ? Point{reply->root_x, reply->root_y} : Point{-1, -1};
   }
 
-  /// The first keysym of a keycode in the server's map.
-  uint32_t keysym(uint8_t keycode) {
+  /// A keysym of a keycode in the server's map. Level 1 is that with Shift.
+  uint32_t keysym(uint8_t keycode, size_t level = 0) {
     const Reply<xcb_get_keyboard_mapping_reply_t> reply(
         xcb_get_keyboard_mapping_reply(connection_, xcb_get_keyboard_mapping(connection_, keycode, 1), nullptr));
-    return reply ? xcb_get_keyboard_mapping_keysyms(reply.get())[0] : 0;
+    return reply ? xcb_get_keyboard_mapping_keysyms(reply.get())[level] : 0;
   }
 
  private:
