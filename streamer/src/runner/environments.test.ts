@@ -127,3 +127,13 @@ test('desktop and sound server see nothing of the room', () => {
     XDG_RUNTIME_DIR: '/run/room',
   })
 })
+
+test("a game's language wins over the host's locale settings, and its own ones stay", () => {
+  const host = { ...RUNNER, LANG: 'de_DE.UTF-8', LANGUAGE: 'de', LC_ALL: 'de_DE.UTF-8' }
+  const localeOf = (own: Record<string, string>): string[] =>
+    Object.entries(gameEnv({ ...host, ...toGameEnv(own) }, MARK, OFFERS))
+      .map((entry) => entry.join('='))
+      .filter((entry) => /^(LANG|LC_)/.test(entry))
+  assert.deepEqual(localeOf({ LANG: 'ja_JP.UTF-8', LC_TIME: 'C' }), ['LANG=ja_JP.UTF-8', 'LC_TIME=C'])
+  assert.equal(localeOf({}).length, 3)
+})

@@ -17,6 +17,8 @@ export interface Mark {
 /** Variables of our own, by name or by how they begin. */
 const OURS: ReadonlySet<string> = new Set([...variableNames(streamerEnv), 'XAUTHORITY', 'PULSE_SERVER'])
 const OUR_PREFIXES = ['NESTRI_', 'NODE_', 'LOKUST_', 'npm_', 'GST_']
+/** The host's own would win over the language that a game was given. */
+const OVERRIDES_LANG = /^(LANGUAGE|LC_\w+)$/
 /** Where Debian keeps games, which root's PATH leaves out. */
 const GAME_FOLDERS = ['/usr/local/games', '/usr/games']
 const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin'
@@ -78,9 +80,10 @@ export function gameEnv(env: Environment, mark: Mark, offers: Offers): Record<st
         ),
       ),
     )
-  const shared = Object.entries(env).filter(
-    ([name]) => !OURS.has(name) && !isGameVariable(name) && !OUR_PREFIXES.some((prefix) => name.startsWith(prefix)),
-  )
+  const own = withoutSecrets(fromGameEnv(env))
+  const shared = Object.entries(env)
+    .filter(([name]) => !OURS.has(name) && !isGameVariable(name) && !OUR_PREFIXES.some((one) => name.startsWith(one)))
+    .filter(([name]) => !('LANG' in own && OVERRIDES_LANG.test(name)))
   const playsByAlsa = env[streamerEnv.audioCaptureMethod.name] === 'alsa'
   const sound = offers['PULSE_SERVER'] === undefined ? { SDL_AUDIODRIVER: 'dummy' } : playsByAlsa ? {} : PULSE
   const wanted: Record<string, string> = {
@@ -88,7 +91,7 @@ export function gameEnv(env: Environment, mark: Mark, offers: Offers): Record<st
     ...sound,
     ...withoutSecrets(Object.fromEntries(shared)),
     XDG_RUNTIME_DIR: mark.folder,
-    ...withoutSecrets(fromGameEnv(env)),
+    ...own,
   }
   const confine = env[streamerEnv.confineGame.name]
   if (confine) wanted[CONFINE] = confine

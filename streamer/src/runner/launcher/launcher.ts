@@ -15,6 +15,7 @@ import { probeSandbox } from '../../system/sandbox-probe.ts'
 import { gameStart } from '../home/working-directory.ts'
 import { startBus } from './bus.ts'
 import { appIndex, withFlatpakGamepads } from './flatpak.ts'
+import { provideLocales } from './locale.ts'
 import { linkBios } from './retroarch/bios.ts'
 import { RetroArchConfig } from './retroarch/config-file.ts'
 import { adoptDiscSave } from './retroarch/discs.ts'
@@ -72,7 +73,7 @@ export interface Launch extends AsyncDisposable {
 type FlavorLaunch = Omit<Launch, typeof Symbol.asyncDispose>
 
 /**
- * Prepares what the room's game needs; for other games than launchers, Flatpaks and RetroArch that is nothing.
+ * Prepares what the room's game needs; for other games than launchers, Flatpaks and RetroArch that is its locale.
  * @throws {NestriError} ERR_SANDBOX, ERR_STEAM_RUNNING or ERR_WORKING_DIRECTORY
  */
 export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
@@ -86,11 +87,13 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
     flavor === 'retroarch'
       ? await retroArchLaunch(options, gameFolder)
       : { command: launchCommand, beforeStart: () => undefined, hasCheckpoints: false, env: (game) => game }
+  const locales = await orWarn(warn, 'the game may not get its language', () => provideLocales(gameEnv, folder))
+  const env = (game: Variables): Variables => ofFlavor.env({ ...game, ...locales })
   await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareFlatpakRetroArch(launchCommand, home))
   const { command: fitted, unplug } = await fitToRom(options, ofFlavor.command, gameFolder || home)
   const command = withFlatpakGamepads(fitted, gamepadEnv)
   if (!settings.allowSandbox && ![flavor, program].some((name) => GAME_LAUNCHERS.includes(name))) {
-    return { ...ofFlavor, command, [Symbol.asyncDispose]: unplug }
+    return { ...ofFlavor, command, env, [Symbol.asyncDispose]: unplug }
   }
   if (flavor === 'steam' || program === 'steam') requireNoOtherSteam(home)
   const hasSandbox = await checkSandbox(options, settings.allowSandbox || program === 'steam')
@@ -108,7 +111,7 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
     command: program === 'heroic' ? electronCommand(command, hasSandbox) : command,
     env: (game) => ({
       ...bus?.env,
-      ...withSharedFolders(ofFlavor.env(game), shared),
+      ...withSharedFolders(env(game), shared),
       ...(wrappers !== undefined && { PATH: `${wrappers}:${game['PATH'] ?? ''}` }),
     }),
     [Symbol.asyncDispose]: async () => {

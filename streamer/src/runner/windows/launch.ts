@@ -28,6 +28,11 @@ const HELPER = [
   '--disable-warning=ExperimentalWarning',
   ownProgram('./main', import.meta.url),
 ]
+/**
+ * Fixes for old games and mod loaders come as one of these libraries beside the program, which Wine would ignore. Without
+ * such a file, a game gets Wine's. XInput and OpenGL are left out: the copies that games bring need drivers of Windows.
+ */
+const GAMES_OWN_LIBRARIES = 'ddraw,d3dim,d3dim700,d3d8,d3d9,d3d11,dxgi,dinput,dinput8,dsound,winmm,version,winhttp=n,b'
 /** A driver may compile shaders at its first start. */
 const VULKAN_MS = 20_000
 
@@ -115,6 +120,8 @@ function wineEnv(own: Variables, prefix: string, { overrides }: Direct3d): Varia
     WINEPREFIX: prefix,
     USER: WINDOWS_USER,
     // The last entry for a library wins.
-    WINEDLLOVERRIDES: ['winemenubuilder.exe=', ...overrides, own['WINEDLLOVERRIDES']].filter(Boolean).join(';'),
+    WINEDLLOVERRIDES: ['winemenubuilder.exe=', GAMES_OWN_LIBRARIES, ...overrides, own['WINEDLLOVERRIDES']]
+      .filter(Boolean)
+      .join(';'),
   }
 }

@@ -11,6 +11,7 @@ import { INSTALLING_VARIABLE, TEMPLATE_VARIABLE } from '@nestri/homes/windows'
 import { fileProblem, findProgram, messageOf } from '@nestri/runtime'
 import { wineModeSettings } from '../desktop/wine-modes.ts'
 import { helperEnv } from './config.ts'
+import { FONT_SETTINGS } from './fonts.ts'
 import { PREPARING_LINE, STARTING_LINE } from './job.ts'
 import type { PrefixJob } from './job.ts'
 import { closePrefix, followGame, openPrefix } from './prefix.ts'
@@ -51,7 +52,8 @@ function optionsOf(job: PrefixJob): PrefixOptions {
   const shared = join(env[TEMPLATE_VARIABLE] ?? '/nonexistent', name)
   const variant = hash('sha256', `${job.wine}\n${env['PROTONPATH']}`).slice(0, 12)
   const template = isTemplate(shared) ? shared : join(env['HOME'] ?? '', '.cache/nestri-wine', variant, name)
-  return { ...job, template, isInstalling: env[INSTALLING_VARIABLE] === '1', settings: wineModeSettings(env) }
+  const settings = `${FONT_SETTINGS}\n\n${wineModeSettings(env)}`
+  return { ...job, template, isInstalling: env[INSTALLING_VARIABLE] === '1', settings }
 }
 
 async function ensureTemplate(template: string, wine: string): Promise<void> {
