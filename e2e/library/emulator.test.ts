@@ -2,7 +2,7 @@
 // The emulator's controls in a library on one machine, and who can reach them. The host's home is one of 0.2.0.
 
 import assert from 'node:assert/strict'
-import { cp } from 'node:fs/promises'
+import { cp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, afterEach, test } from 'node:test'
 import { ROOT } from '../support/config.ts'
@@ -17,7 +17,7 @@ import {
   usesStates,
 } from '../support/roms/emulator-journey.ts'
 import { openMachineSite } from '../support/library/machine.ts'
-import { click, command, PAD, signIn, until, urlOf } from '../support/library/pages.ts'
+import { click, command, PAD, sees, signIn, until, urlOf } from '../support/library/pages.ts'
 import { inMenu } from '../support/library/phones.ts'
 import { play } from '../support/library/rom-play.ts'
 import { restingBlocks } from '../support/library/two-blocks.ts'
@@ -38,6 +38,23 @@ afterEach(async () => await command(page, 'end', {}))
 
 test('a state is saved, loaded and undone, and another device continues', TIMEOUT, async () => {
   await usesStates(page, blocks)
+})
+
+test("the page asks before it loads a state of the ROM's earlier version", TIMEOUT, async () => {
+  await play(page, blocks)
+  await inMenu(page, 'Emulator', 'Save State 4')
+  await sees(page, /^State 4 \d+:\d\d/)
+  await command(page, 'end', {})
+  await until('the end of the room', async () => (await site.countRooms()) === 0)
+  const file = join(site.home, 'roms', EMULATOR_GAMES.blocks)
+  // The cartridge does not use its last tile.
+  const rom = await readFile(file)
+  await writeFile(file, rom.fill(1, rom.length - 1))
+  await play(page, blocks, false)
+  await inMenu(page, 'Emulator', 'Load State 4')
+  await sees(page, 'This state is from an earlier version of the game.')
+  await page.getByRole('dialog', { name: 'Load State 4?' }).getByRole('button', { name: 'Load' }).click()
+  await sees(page, 'State 4 is loaded.')
 })
 
 test('the disc of a two-disc game is changed', TIMEOUT, async () => await changesDisc(page, discs))

@@ -39,6 +39,17 @@ test('a battery save that follows a checkpoint survives a kill, and so does the 
   assert.partialDeepStrictEqual(await player.playBriefly(), { cause: 'checkpoint', boots: 1, mark: SAVED })
 })
 
+test('a kill costs no state after a session in which the clock was two hours ahead', async () => {
+  using player = new Player(EACH_FRAME.nothing)
+  await player.playBriefly()
+  const ahead = new Date(Date.now() + 7_200_000)
+  for (const name of ['*.srm', '*.state.auto']) fs.utimesSync(player.find(name), ahead, ahead)
+  await using game = await player.start()
+  await game.checkpoint()
+  await game.kill()
+  assert.partialDeepStrictEqual(await player.playBriefly(), { cause: 'checkpoint', boots: 1 })
+})
+
 for (const name of ['Quest.srm', 'Quest.1.mcr']) {
   test(`${name}, written one second after a checkpoint and without another, wins over it`, async () => {
     using player = new Player(EACH_FRAME.nothing)

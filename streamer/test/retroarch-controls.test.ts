@@ -7,7 +7,7 @@ import fs from 'node:fs'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import fc from 'fast-check'
-import { open } from './support/paused-game.ts'
+import { leftPositions, open } from './support/paused-game.ts'
 import type { StatesRecord } from './support/record-states-main.ts'
 import { EACH_FRAME, Player, SOON } from './support/retroarch-player.ts'
 
@@ -15,6 +15,7 @@ test('states, resets, undo and kills never lose a position that the player has k
   const slot = fc.nat(1)
   const step = fc.oneof(
     fc.record({ action: fc.constantFrom('save' as const, 'load' as const), slot }),
+    fc.record({ action: fc.constant('go-back' as const), place: fc.nat(4) }),
     fc.record({ action: fc.constantFrom(...(['undo', 'undo-series', 'reset', 'play', 'kill'] as const)) }),
   )
   const steps = fc.array(step, { minLength: 6, maxLength: 14 })
@@ -23,11 +24,17 @@ test('states, resets, undo and kills never lose a position that the player has k
     await using stack = new AsyncDisposableStack()
     let game = stack.use(await open(player))
     let now = await game.play()
-    const kept = new Map<number | 'undo' | 'undo-series', typeof now>()
+    const kept = new Map<number | 'undo-series', typeof now>()
+    /** The newest first. */
+    let left: (typeof now)[] = []
     const leave = (position: typeof now, to?: typeof now, isUndo = false) => {
-      kept.set('undo', position)
+      left = [position, ...left].slice(0, 5)
       if (!kept.has('undo-series')) kept.set('undo-series', position)
       else if (isUndo && to === kept.get('undo-series')) kept.delete('undo-series')
+    }
+    const targetOf = (command: (typeof commands)[number]) => {
+      if (command.action === 'undo-series') return kept.get(command.action)
+      return 'slot' in command ? kept.get(command.slot) : left['place' in command ? command.place : 0]
     }
     for (const command of commands) {
       const before = { ...now }
@@ -46,12 +53,13 @@ test('states, resets, undo and kills never lose a position that the player has k
         now = await game.play()
         assert.equal(now.boots, before.boots + 1)
       } else {
-        const wanted = kept.get('slot' in command ? command.slot : command.action)
-        const done = game.run('slot' in command ? command : { action: command.action })
+        const wanted = targetOf(command)
+        const done = game.run('slot' in command || 'place' in command ? command : { action: command.action })
         await (wanted === undefined ? assert.rejects(done, /No such file/) : done)
         if (wanted !== undefined) leave(before, wanted, command.action !== 'load')
         now = wanted ?? before
       }
+      assert.deepEqual(leftPositions(player), left)
       // A look writes a checkpoint, which would hide a missing one from the next kill.
       if (commands[commands.indexOf(command) + 1]?.action !== 'kill') assert.deepEqual(await game.where(), now)
     }
@@ -62,7 +70,7 @@ test('states, resets, undo and kills never lose a position that the player has k
   await fc.assert(property, {
     seed: 80,
     numRuns,
-    examples: [[[...example, { action: 'undo-series' }]]],
+    examples: [[[...example, { action: 'go-back', place: 4 }, { action: 'undo-series' }]]],
     endOnFailure: true,
   })
 })
@@ -147,6 +155,57 @@ test('a load more than two minutes after the last one begins a new series', asyn
   const begun = await game.play()
   for (const action of ['load', 'load', 'undo-series'] as const) await game.run({ action, slot: 0 })
   assert.deepEqual(await game.where(), begun)
+})
+
+test('a reset long after a mistaken load keeps the progress from before both, also with the files of 0.3.0', async () => {
+  for (const isOfRelease of [false, true]) {
+    using player = new Player(EACH_FRAME.storesPosition)
+    await using game = await open(player)
+    await game.run({ action: 'save', slot: 0 })
+    const progress = await game.play()
+    for (let load = 0; load < 2; load++) await game.run({ action: 'load', slot: 0 })
+    if (isOfRelease) fs.rmSync(player.find('*.state.undo1'))
+    const age = (file: string) => fs.utimesSync(file, 0, Math.floor(fs.statSync(file).mtimeMs - 130_000) / 1_000)
+    for (const file of player.find('*.state.{undo*,earlier}').split(',')) age(file)
+    const { status } = await game.run({ action: 'reset' })
+    assert.deepEqual(status?.leftAtUnixMs?.map(Boolean), [true, true, true, false, false])
+    await game.run({ action: 'go-back', place: 2 })
+    assert.deepEqual(await game.where(), progress)
+  }
+})
+
+test('a full list of left states loses none to a failed write, or to a kill while it moves', async () => {
+  using player = new Player(EACH_FRAME.storesPosition)
+  await using game = await open(player)
+  for (let reset = 0; reset < 6; reset++) {
+    await game.play()
+    await game.run({ action: 'reset' })
+  }
+  const [now, left] = [await game.play(), leftPositions(player)]
+  const undo = player.find('*.state.undo')
+  // No file can be renamed onto a folder.
+  fs.mkdirSync(`${undo}5`)
+  await assert.rejects(game.run({ action: 'go-back', place: 4 }), /Is a directory/)
+  fs.rmdirSync(`${undo}5`)
+  assert.deepEqual([await game.where(), leftPositions(player)], [now, left])
+  for (const place of [4, 3, 2]) fs.renameSync(`${undo}${place}`, `${undo}${place + 1}`)
+  await game.run({ action: 'reset' })
+  assert.deepEqual(leftPositions(player), [now, ...left.slice(0, 4)])
+})
+
+test("the status tells which states are of the ROM's earlier version", async () => {
+  using player = new Player(EACH_FRAME.storesPosition)
+  {
+    await using game = await open(player)
+    assert.equal((await game.run({ action: 'save', slot: 0 })).status?.romChangedAtUnixMs, undefined)
+  }
+  fs.writeFileSync(player.rom, fs.readFileSync(player.rom).fill(2, 0x4000, 0x4010))
+  await using game = await open(player)
+  const { savedAtUnixMs = [], romChangedAtUnixMs = 0 } = (await game.run({ action: 'save', slot: 1 })).status ?? {}
+  assert.deepEqual(
+    savedAtUnixMs.map((atMs) => atMs && atMs <= romChangedAtUnixMs),
+    [true, false, null, null],
+  )
 })
 
 test("a load holds with run-ahead, and spares the battery save if RetroArch's setting says so", async () => {

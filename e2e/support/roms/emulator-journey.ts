@@ -103,6 +103,16 @@ export async function usesStates(page: Page, game: string): Promise<void> {
   await showsBlocks(page, start)
   await inEmulator(page, /^Undo/)
   await showsBlocks(page, later)
+  // The second of the earlier states is the one that the first undo has left, and then that of the reset.
+  for (const blocks of [saved, later]) {
+    await inEmulator(page)
+    await inspect(page, 'earlier-states')
+    await page
+      .getByRole('button', { name: /^Back to \d+:\d\d/ })
+      .nth(1)
+      .click()
+    await showsBlocks(page, blocks)
+  }
 
   await page.goto(urlOf(page))
   await command(page, 'end', {})

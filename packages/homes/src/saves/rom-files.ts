@@ -9,9 +9,10 @@ import * as v from 'valibot'
 export const ROM_INDEX_FILE = 'nestri-saves.json'
 /** What follows a ROM's stem: one extension, a state's, or a numbered memory card's. */
 export const ROM_FILE_SUFFIX: RegExp =
-  /^(\.\w+|\.state\d*(\.auto|\.entry|\.undo|\.earlier)?(\.png)?|[._]\d\.mc[dr]|\.[A-D]\d\.bin)$/
+  /^(\.\w+|\.state\d*(\.auto|\.entry|\.undo\d?|\.earlier)?(\.png)?|[._]\d\.mc[dr]|\.[A-D]\d\.bin)$/
 /** A file that RetroArch itself names after a ROM; the group is the stem. Others, such as a memory card, may be shared. */
-export const OF_ONE_ROM: RegExp = /^(.*)\.(?:srm|sav|dsv|rtc|state\d*(?:\.auto|\.entry|\.undo|\.earlier)?(?:\.png)?)$/
+export const OF_ONE_ROM: RegExp =
+  /^(.*)\.(?:srm|sav|dsv|rtc|state\d*(?:\.auto|\.entry|\.undo\d?|\.earlier)?(?:\.png)?)$/
 /** ROOT/FOLDER/[CORE/]NAME */
 const SORTED_FILE = /^(?<root>.*\/retroarch\/(?:saves|states))\/(?<folder>[^/]+)\/(?<core>(?:[^/]+\/)?)(?<name>[^/]+)$/
 

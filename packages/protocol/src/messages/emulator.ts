@@ -7,6 +7,8 @@ import { counter, text } from './message.ts'
 
 /** RetroArch's slots 0 to 3. */
 export const STATE_SLOTS = 4
+/** How many of the states that loads, resets and undos have left are kept. */
+export const LEFT_STATES = 5
 /** Leaves room for the rest of a message. */
 export const MAX_STATE_PICTURE_CHARS = 56_000
 /** A pause ends by itself after this time, because the page that wants it may be gone. */
@@ -19,6 +21,7 @@ const picture = v.pipe(v.string(), v.maxLength(MAX_STATE_PICTURE_CHARS), v.base6
 const command = v.variant('action', [
   v.object({ action: v.picklist(['status', 'undo', 'undo-series', 'reset', 'menu']) }),
   v.object({ action: v.picklist(['load', 'picture']), slot }),
+  v.object({ action: v.literal('go-back'), place: v.pipe(counter, v.maxValue(LEFT_STATES - 1)) }),
   v.object({ action: v.literal('save'), slot, picture: v.exactOptional(picture) }),
   v.object({ action: v.picklist(['pause', 'fast-forward']), isOn: v.boolean() }),
   v.object({ action: v.literal('disc'), disc: counter }),
@@ -36,6 +39,10 @@ const status = v.object({
   undoAtUnixMs: v.nullable(counter),
   /** The same for `undo-series`; null if that is the same state. */
   seriesAtUnixMs: v.nullable(counter),
+  /** By `place` of `go-back`, when that state was left; null if there is none. The first is that of `undo`. Since 0.4.0. */
+  leftAtUnixMs: v.exactOptional(v.pipe(v.array(v.nullable(counter)), v.maxLength(LEFT_STATES))),
+  /** States up to this time are of another version of the ROM. Since 0.4.0. */
+  romChangedAtUnixMs: v.exactOptional(counter),
   isFastForward: v.boolean(),
   /** 0 if the emulator cannot change discs. */
   discs: counter,

@@ -15,7 +15,11 @@ namespace {
 
 constexpr int64_t kSecondNs = 1'000'000'000;
 constexpr const char* kWritten = "written";
-constexpr const char* kUndoSlot = ".undo";
+/// The states that changes have left, the newest first (`leftSuffix` of runner/emulator/state-files.ts). Five stay. The
+/// sixth place holds the oldest one during a change, which may be the return to it.
+constexpr const char* kLeftSlots[] = {".undo", ".undo1", ".undo2", ".undo3", ".undo4", ".undo5"};
+constexpr size_t kKeptStates = 5;
+constexpr const char* kUndoSlot = kLeftSlots[0];
 /// The state before a series of changes, until the player returns to it. Whoever tries one state after another would
 /// otherwise lose it.
 constexpr const char* kEarlierSlot = ".earlier";
@@ -118,19 +122,48 @@ Series seriesOf(const char* slot) {
   // Without that file the game is at the player's real progress, so even an undo has to keep it.
   if (earlierNs == 0)
     return Series::begins;
-  if (slot == kEarlierSlot || (slot == kUndoSlot && undoNs == earlierNs))
+  if (slot != nullptr && slot[0] == '.' && savedAtNs(slot) == earlierNs)
     return Series::ends;
-  return slot == kUndoSlot || llabs(checkpointNs - undoNs) < kSeriesGapNs ? Series::continues : Series::begins;
+  const bool isUndo = slot != nullptr && strcmp(slot, kUndoSlot) == 0;
+  return isUndo || llabs(checkpointNs - undoNs) < kSeriesGapNs ? Series::continues : Series::begins;
 }
 
-/// Both files get the same time, which shows that they are the same state.
-const char* keepForUndo(const StateFile& state, Series series) {
+bool moveSlot(const char* from, const char* to) {
+  return rename(SlotPath(from).text, SlotPath(to).text) == 0;
+}
+
+/// The first of `kLeftSlots` without a file, or else the last one. A kill may have left a gap.
+size_t firstFreePlace() {
+  size_t place = 0;
+  while (place < kKeptStates && savedAtNs(kLeftSlots[place]) != 0)
+    ++place;
+  return place;
+}
+
+/// Release 0.3.0 kept the start of a series only in `kEarlierSlot`, which the next series is about to replace.
+void adoptSeriesStart() {
+  for (const char* slot : kLeftSlots) {
+    if (savedAtNs(slot) == savedAtNs(kEarlierSlot))
+      return;
+  }
+  if (const size_t place = firstFreePlace(); place < kKeptStates)
+    moveSlot(kEarlierSlot, kLeftSlots[place]);
+}
+
+/// Makes `state` the first of the states that were left. After a failure, those are as they were.
+const char* keepForUndo(const StateFile& state) {
+  const size_t freePlace = firstFreePlace();
+  size_t gap = freePlace;
+  while (gap > 0 && moveSlot(kLeftSlots[gap - 1], kLeftSlots[gap]))
+    --gap;
   const char* const outcome =
-      series == Series::begins ? store(SlotPath(kEarlierSlot).text, state, useCheckpointTime) : kWritten;
-  return outcome == kWritten ? store(SlotPath(kUndoSlot).text, state, useCheckpointTime) : outcome;
+      gap == 0 ? store(SlotPath(kUndoSlot).text, state, useCheckpointTime) : strerrordesc_np(errno);
+  while (outcome != kWritten && gap < freePlace && moveSlot(kLeftSlots[gap + 1], kLeftSlots[gap]))
+    ++gap;
+  return outcome;
 }
 
-/// Loads `slot`, or resets if that is null. At each moment, a file holds the state that the player wants to keep.
+/// Loads `slot`, or resets if that is null. At each moment, files hold both the state that is left and the loaded one.
 const char* changeGame(const char* slot, bool keepsBatterySave = false) {
   const Writing lock;
   // A core may crash on a damaged state.
@@ -146,18 +179,21 @@ const char* changeGame(const char* slot, bool keepsBatterySave = false) {
   change.resets = slot == nullptr;
   if (const char* const failure = apply(change))
     return failure;
-  const bool returns = series != Series::begins && (slot == kUndoSlot || slot == kEarlierSlot);
-  const char* outcome = returns ? checkpoint() : kWritten;
-  if (outcome == kWritten)
-    outcome = keepForUndo(change.before, series);
-  if (outcome == kWritten && series == Series::ends)
-    unlink(SlotPath(kEarlierSlot).text);
+  const char* const outcome = keepForUndo(change.before);
   if (outcome != kWritten) {
     Change back;
     back.toLoad = &change.before;
     apply(back);
+  } else if (series == Series::begins) {
+    adoptSeriesStart();
+    // It gets the same time as `kUndoSlot`, which shows that it is the same state. That one is enough on a full disk.
+    store(SlotPath(kEarlierSlot).text, change.before, useCheckpointTime);
   }
-  checkpoint();
+  if (checkpoint() != kWritten || outcome != kWritten)
+    return outcome;
+  unlink(SlotPath(kLeftSlots[kKeptStates]).text);
+  if (series == Series::ends)
+    unlink(SlotPath(kEarlierSlot).text);
   return outcome;
 }
 
@@ -181,10 +217,6 @@ const char* loadState(const char* slot, bool keepsBatterySave) {
 
 const char* resetGame() {
   return changeGame(nullptr);
-}
-
-const char* undoChange(bool isWholeSeries, bool keepsBatterySave) {
-  return changeGame(isWholeSeries ? kEarlierSlot : kUndoSlot, keepsBatterySave);
 }
 
 int commitBatterySave(const char* path, Bytes content) {

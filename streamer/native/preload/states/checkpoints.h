@@ -15,15 +15,13 @@ const char* writeCheckpoint();
 /// `slot` is what follows `.state` in the file's name.
 const char* saveState(const char* slot);
 
-/// Keeps the present state as `NAME.state.undo`, and loads a slot's. After a failure, the game is where it was.
+/// Keeps the present state as `NAME.state.undo`, the four before it as `.undo1` to `.undo4`, and loads a slot's. That
+/// may be one of these, or `.earlier`: the state before the changes that followed each other within two minutes. After
+/// a failure, the game is where it was.
 const char* loadState(const char* slot, bool keepsBatterySave);
 
 /// As `loadState`, but it presses the console's reset button.
 const char* resetGame();
-
-/// Exchanges the present state and `NAME.state.undo`. With `isWholeSeries`, it loads `NAME.state.earlier` instead: the
-/// state before the loads and resets that followed each other within two minutes.
-const char* undoChange(bool isWholeSeries, bool keepsBatterySave);
 
 /// Writes a checkpoint and then the battery save, with the same modification time. Without a checkpoint, the battery
 /// save is the newer file.

@@ -82,8 +82,6 @@ const char* answer(char* request) {
     return loadState(argument, !is("load"));
   if (is("reset"))
     return resetGame();
-  if (is("undo") || is("undo-keeping-save"))
-    return undoChange(strcmp(argument, "series") == 0, !is("undo"));
   if (is("press"))
     return queueCommand(argument);
   if (is("fast-forward"))

@@ -2,13 +2,16 @@
 // The controls of one run of RetroArch: states, reset, fast-forward and discs. The preloaded library carries them out
 // (native/preload/states/controls.cpp).
 
-import { STATE_SLOTS } from '@nestri/protocol'
+import { LEFT_STATES, STATE_SLOTS } from '@nestri/protocol'
 import type { EmulatorAnswer, EmulatorCommand, EmulatorStatus } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
+import { orNothing } from '../../system/or-nothing.ts'
 import { RetroArchConfig } from '../launcher/retroarch/config-file.ts'
-import { slotSuffix, StateFiles } from './state-files.ts'
+import { romChangedAtMs } from '../launcher/retroarch/saves.ts'
+import { asUnixMs, leftSuffix, slotSuffix, StateFiles } from './state-files.ts'
 
 const GAME = /^game ([01]) (\d{1,9}) (\d{1,9}) ([01]) (\/.+\.state)\.auto$/
+const SERIES_SUFFIX = '.earlier'
 const SUCCESS = ['written', 'done']
 /** A game notices a new disc only if the drive was open for a while. */
 const DRIVE_OPEN_MS = 1_500
@@ -24,6 +27,8 @@ interface Game {
   discs: number
   isEjected: boolean
   states: StateFiles
+  /** The path of slot 0. */
+  base: string
 }
 
 export class Emulator {
@@ -56,11 +61,10 @@ export class Emulator {
         await this.#save(command.slot, command.picture)
         break
       case 'load':
-        await this.#restore('load', slotSuffix(command.slot))
-        break
+      case 'go-back':
       case 'undo':
       case 'undo-series':
-        await this.#restore('undo', command.action === 'undo' ? 'last' : 'series')
+        await this.#load(suffixToLoad(command))
         break
       case 'reset':
         await this.#do('reset')
@@ -74,7 +78,7 @@ export class Emulator {
       case 'status':
     }
     const game = await this.#game()
-    return game === undefined ? {} : { status: statusOf(game) }
+    return game === undefined ? {} : { status: statusOf(game, new RetroArchConfig(this.#env)) }
   }
 
   async #save(slot: number, picture: string | undefined): Promise<void> {
@@ -83,9 +87,9 @@ export class Emulator {
     game?.states.setPicture(slot, picture)
   }
 
-  async #restore(request: 'load' | 'undo', which: string): Promise<void> {
+  async #load(suffix: string): Promise<void> {
     const keepsSave = new RetroArchConfig(this.#env).get('block_sram_overwrite') === 'true'
-    await this.#do(`${request}${keepsSave ? '-keeping-save' : ''} ${which}`)
+    await this.#do(`load${keepsSave ? '-keeping-save' : ''} ${suffix}`)
   }
 
   async #do(request: string): Promise<void> {
@@ -97,7 +101,14 @@ export class Emulator {
     const [, fast, disc, discs, ejected, base] = GAME.exec(await this.#ask('status')) ?? []
     if (base === undefined) return undefined
     const states = new StateFiles(new RetroArchConfig(this.#env).filesAt(base), base)
-    return { isFastForward: fast === '1', disc: Number(disc), discs: Number(discs), isEjected: ejected === '1', states }
+    return {
+      isFastForward: fast === '1',
+      disc: Number(disc),
+      discs: Number(discs),
+      isEjected: ejected === '1',
+      states,
+      base,
+    }
   }
 
   /**
@@ -118,12 +129,25 @@ export class Emulator {
   }
 }
 
-function statusOf({ states, isFastForward, disc, discs, isEjected }: Game): EmulatorStatus {
-  const [undoAtUnixMs, seriesAtUnixMs] = [states.savedAtUnixMs('.undo'), states.savedAtUnixMs('.earlier')]
+function suffixToLoad(command: EmulatorCommand): string {
+  if (command.action === 'load') return slotSuffix(command.slot)
+  if (command.action === 'undo-series') return SERIES_SUFFIX
+  return leftSuffix(command.action === 'go-back' ? command.place : 0)
+}
+
+function statusOf(
+  { states, base, isFastForward, disc, discs, isEjected }: Game,
+  config: RetroArchConfig,
+): EmulatorStatus {
+  const leftAtUnixMs = Array.from({ length: LEFT_STATES }, (_, place) => states.savedAtUnixMs(leftSuffix(place)))
+  const [undoAtUnixMs, seriesAtUnixMs] = [leftAtUnixMs[0] ?? null, states.savedAtUnixMs(SERIES_SUFFIX)]
+  const changedAtMs = orNothing(() => romChangedAtMs(config, base))
   return {
     savedAtUnixMs: Array.from({ length: STATE_SLOTS }, (_, slot) => states.savedAtUnixMs(slotSuffix(slot))),
     undoAtUnixMs,
     seriesAtUnixMs: seriesAtUnixMs === undoAtUnixMs ? null : seriesAtUnixMs,
+    leftAtUnixMs,
+    ...(changedAtMs !== undefined && { romChangedAtUnixMs: asUnixMs(changedAtMs) }),
     isFastForward,
     discs,
     disc: isEjected || disc >= discs ? null : disc,

@@ -18,6 +18,16 @@ export function slotSuffix(slot: number): string {
   return slot === 0 ? '' : String(slot)
 }
 
+/** The same for a state that a load, reset or undo has left. Place 0 has the newest. */
+export function leftSuffix(place: number): string {
+  return `.undo${slotSuffix(place)}`
+}
+
+/** A time that the game may have forged, in the range that messages allow. */
+export function asUnixMs(timeMs: number): number {
+  return Math.min(Math.max(0, Math.round(timeMs)), Number.MAX_SAFE_INTEGER)
+}
+
 export class StateFiles {
   readonly #files: UntrustedFolder
   readonly #base: string
@@ -31,7 +41,7 @@ export class StateFiles {
   /** Null if there is no such file. */
   savedAtUnixMs(suffix: string): number | null {
     const modifiedMs = orNothing(() => this.#files.modifiedMs(this.#base + suffix))
-    return modifiedMs === undefined ? null : Math.min(Math.max(0, Math.round(modifiedMs)), Number.MAX_SAFE_INTEGER)
+    return modifiedMs === undefined ? null : asUnixMs(modifiedMs)
   }
 
   /** In base64. Undefined unless it is a small PNG of this state. */

@@ -10,12 +10,14 @@ import { notify, portalNowMs } from '../data/store.ts'
 import { Button, Switch } from '../parts/controls.tsx'
 import { Confirm, Dialog } from '../parts/dialog.tsx'
 import { useAnswer } from '../parts/hooks.ts'
+import { earlierStates } from './earlier-states.ts'
 import type { EmulatorLink } from './emulator-link.ts'
 import { PNG_PREFIX, statePicture } from './state-picture.ts'
 
 const UNDO_HINT = 'Undo is under Session, Emulator.'
 /** More than any game has. The count comes from the game. */
 const MAX_DISCS = 16
+const OTHER_VERSION = 'This state is from an earlier version of the game. It may crash the game, or damage its save.'
 const ASK_AFTER_MS = 10 * 60_000
 
 /** With `done`, the dialog closes and says that. */
@@ -68,12 +70,12 @@ function usePause(link: EmulatorLink, isBusy: { current: boolean }): void {
 }
 
 function Controls({ link, status, run }: { link: EmulatorLink; status: EmulatorStatus; run: Run }): VNode {
-  const { savedAtUnixMs, undoAtUnixMs, seriesAtUnixMs, isFastForward, discs, disc } = status
+  const { savedAtUnixMs, undoAtUnixMs, romChangedAtUnixMs = -1, isFastForward, discs, disc } = status
   return (
     <>
       <ul class="state-slots">
         {savedAtUnixMs.map((atUnixMs, slot) => (
-          <Slot key={slot} link={link} slot={slot} atUnixMs={atUnixMs} run={run} />
+          <Slot key={slot} link={link} slot={slot} atUnixMs={atUnixMs} changedAtUnixMs={romChangedAtUnixMs} run={run} />
         ))}
       </ul>
       <p>Loading a state also takes back what the game has saved since.</p>
@@ -81,9 +83,18 @@ function Controls({ link, status, run }: { link: EmulatorLink; status: EmulatorS
         <GoBack
           text="Undo: back to"
           atUnixMs={undoAtUnixMs}
+          changedAtUnixMs={romChangedAtUnixMs}
           onGo={() => run({ action: 'undo' }, 'Undone. Undo again to take that back.')}
         />
-        <GoBack text="Back to" atUnixMs={seriesAtUnixMs} onGo={() => run({ action: 'undo-series' }, UNDO_HINT)} />
+        {earlierStates(status).map(({ atUnixMs, command }) => (
+          <GoBack
+            key={JSON.stringify(command)}
+            text="Back to"
+            atUnixMs={atUnixMs}
+            changedAtUnixMs={romChangedAtUnixMs}
+            onGo={() => run(command, UNDO_HINT)}
+          />
+        ))}
         <Confirm
           text="Reset"
           question="Reset the game?"
@@ -104,14 +115,23 @@ function Controls({ link, status, run }: { link: EmulatorLink; status: EmulatorS
   )
 }
 
-/** Asks first if the state is old: the player may have played for hours since, and the next load would drop that. */
-function GoBack({ text, atUnixMs, onGo }: { text: string; atUnixMs: number | null; onGo: () => void }): VNode | null {
+interface GoBackProps {
+  text: string
+  atUnixMs: number | null
+  /** When the ROM last changed. */
+  changedAtUnixMs: number
+  onGo: () => void
+}
+
+/** Asks first if the state is old, because the player may have played for hours since. */
+function GoBack({ text, atUnixMs, changedAtUnixMs, onGo }: GoBackProps): VNode | null {
   if (atUnixMs === null) return null
-  const time = timeText(atUnixMs)
-  if (portalNowMs() - atUnixMs < ASK_AFTER_MS) return <Button onClick={onGo}>{`${text} ${time}`}</Button>
+  const label = `${text} ${timeText(atUnixMs)}`
+  const isOutdated = atUnixMs <= changedAtUnixMs
+  if (!isOutdated && portalNowMs() - atUnixMs < ASK_AFTER_MS) return <Button onClick={onGo}>{label}</Button>
   return (
-    <Confirm text={`${text} ${time}`} question="Go back that far?" onConfirm={onGo}>
-      You lose what you have played since. Undo brings it back, but only until you load a state or reset.
+    <Confirm text={label} question="Go back that far?" onConfirm={onGo}>
+      {isOutdated ? OTHER_VERSION : 'You leave what you have played since.'} You can undo this.
     </Confirm>
   )
 }
@@ -120,16 +140,18 @@ interface SlotProps {
   link: EmulatorLink
   slot: number
   atUnixMs: number | null
+  changedAtUnixMs: number
   run: Run
 }
 
-function Slot({ link, slot, atUnixMs, run }: SlotProps): VNode {
+function Slot({ link, slot, atUnixMs, changedAtUnixMs, run }: SlotProps): VNode {
   const name = `State ${slot + 1}`
   const { value } = useAnswer(
     async () => (atUnixMs === null ? {} : await link.ask({ action: 'picture', slot })),
     atUnixMs,
   )
   const [isAsking, setAsking] = useState(false)
+  const load = (): void => run({ action: 'load', slot }, `${name} is loaded. ${UNDO_HINT}`)
   const save = (): void => {
     setAsking(false)
     const picture = statePicture(document.querySelector('.stream video'))
@@ -149,14 +171,7 @@ function Slot({ link, slot, atUnixMs, run }: SlotProps): VNode {
         <Button label={`Save ${name}`} onClick={atUnixMs === null ? save : () => setAsking(true)}>
           Save
         </Button>
-        {atUnixMs !== null && (
-          <Button
-            label={`Load ${name}`}
-            onClick={() => run({ action: 'load', slot }, `${name} is loaded. ${UNDO_HINT}`)}
-          >
-            Load
-          </Button>
-        )}
+        {atUnixMs !== null && <Load name={name} isOutdated={atUnixMs <= changedAtUnixMs} onLoad={load} />}
       </div>
       {isAsking && (
         <Dialog title={`Replace ${name}?`} onClose={() => setAsking(false)}>
@@ -171,6 +186,19 @@ function Slot({ link, slot, atUnixMs, run }: SlotProps): VNode {
         </Dialog>
       )}
     </li>
+  )
+}
+
+function Load({ name, isOutdated, onLoad }: { name: string; isOutdated: boolean; onLoad: () => void }): VNode {
+  const label = `Load ${name}`
+  return isOutdated ? (
+    <Confirm text="Load" label={label} question={`${label}?`} onConfirm={onLoad}>
+      {OTHER_VERSION} You can undo this.
+    </Confirm>
+  ) : (
+    <Button label={label} onClick={onLoad}>
+      Load
+    </Button>
   )
 }
 

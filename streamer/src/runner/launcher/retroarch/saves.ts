@@ -2,7 +2,7 @@
 // Gives each ROM its own saves and states. RetroArch names them after the ROM's file, so it is set to sort them by the
 // ROM's folder. That also works in its menu, and stays right when RetroArch stores its settings at exit.
 
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, relative, resolve } from 'node:path'
 import { OF_ONE_ROM, ROM_INDEX_FILE, sessionIn } from '@nestri/homes'
 import * as v from 'valibot'
 import { RetroArchConfig } from './config-file.ts'
@@ -15,7 +15,7 @@ import { romVersion } from './rom-version.ts'
 import type { RomVersion } from './rom-version.ts'
 import { filesBelow, readCommand, romAt, romOfCommand, romsOfMenu } from './roms.ts'
 import type { Rom } from './roms.ts'
-import { prepareStates, setStatesAside } from './states.ts'
+import { prepareStates, setStatesAside, statesFolder } from './states.ts'
 import type { StartedRom } from './states.ts'
 
 /** As in the names of RetroArch's settings, with the usual folder. */
@@ -89,6 +89,18 @@ export function separateSaves({ env, command, cwd, romFolder, onChangedRom }: Sa
   return rom === undefined ? command : withAlias(command, config, rom)
 }
 
+/**
+ * When the ROM of a state last changed its version, if that is known.
+ * @param state the path of its slot 0
+ * @throws {Error} if the records are damaged
+ */
+export function romChangedAtMs(config: RetroArchConfig, state: string): number | undefined {
+  const indexFile = join(config.folder, ROM_INDEX_FILE)
+  const { roms } = parseIndex(config.filesAt(indexFile).read(indexFile), indexFile)
+  const [folder] = relative(statesFolder(config), state).split('/')
+  return roms.find((one) => one.folder === folder && `${romAt(one.path).stem}.state` === basename(state))?.changedAtMs
+}
+
 function recordOf(index: Index, rom: Rom, saves: RomSaves, env: SavesOptions['env']): RomRecord {
   const told = v.safeParse(pathList, env['RETROARCH_MISSING_ROMS'])
   const identity = new RomIdentity(rom, env['HOME'] ?? '')
@@ -109,7 +121,8 @@ function followVersion(config: RetroArchConfig, rom: Rom, record: RomRecord, ver
   const isChanged = record.version !== undefined && record.version !== version.id
   // Earlier releases recorded no version, so only its time tells whether a patch is new.
   if (record.version === undefined) record.changedAtMs ??= version.patchedAtMs
-  if (isChanged) record.changedAtMs = Date.now()
+  // A clock that was ahead must not make every new state count as an old one.
+  if (isChanged || (record.changedAtMs ?? 0) > Date.now()) record.changedAtMs = Date.now()
   record.version = version.id
   return setStatesAside(config, rom, isChanged ? Infinity : (record.changedAtMs ?? -Infinity))
 }

@@ -2,6 +2,7 @@
 // Lets a library's emulated game continue where it ended. RetroArch's automatic state also holds the cartridge's memory, so
 // it is set aside whenever the battery save is the newer one.
 
+import { lutimesSync } from 'node:fs'
 import { basename, dirname, join, parse } from 'node:path'
 import { UPLOADS_FOLDER } from '@nestri/homes'
 import type { SavesSession } from '@nestri/homes'
@@ -9,6 +10,7 @@ import type { GameResume } from '@nestri/protocol'
 import { isRomSave, MAX_ROM_SAVE_BYTES } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import * as v from 'valibot'
+import { orNothing } from '../../../system/or-nothing.ts'
 import { UntrustedFolder } from '../../home/untrusted-folder.ts'
 import { RetroArchConfig } from './config-file.ts'
 import { supportsStates } from './core-info.ts'
@@ -157,17 +159,25 @@ export function dropStaleStates(
     const allSaves = filesBelow(config.filesAt(saves), saves).filter((save) => SAVE_SUFFIX.test(save))
     const byRom = Map.groupBy(allSaves, (save) => keyOf(save, basename(save).replace(SAVE_SUFFIX, '')))
     let resume: GameResume | undefined
-    for (const state of filesBelow(config.filesAt(states), states).filter((file) => file.endsWith(STATE_SUFFIX))) {
+    const allStates = filesBelow(config.filesAt(states), states).filter((file) => file.endsWith(STATE_SUFFIX))
+    for (const state of allStates) {
       const key = keyOf(state, basename(state, STATE_SUFFIX))
       const ofRom = (byRom.get(key) ?? []).map((save) => join(saves, save))
       const found = dropIfStale(config, join(states, state), ofRom)
       if (rom !== undefined && key === join(rom.folder, rom.stem)) resume ??= found
     }
+    redateFuture(config, [...allSaves.map((save) => join(saves, save)), ...allStates.map((one) => join(states, one))])
     return resume
   } catch (error) {
     warn(`RetroArch may continue from an outdated state: ${messageOf(error)}`)
     return undefined
   }
+}
+
+/** A file of a clock that was ahead would count as newer than all that the coming session writes. */
+function redateFuture(config: RetroArchConfig, files: readonly string[]): void {
+  const now = new Date()
+  for (const file of files) if (modifiedMs(config, file) > now.getTime()) orNothing(() => lutimesSync(file, now, now))
 }
 
 function dropIfStale(config: RetroArchConfig, state: string, saves: readonly string[]): GameResume | undefined {
@@ -215,6 +225,7 @@ function savesFolder(config: RetroArchConfig): string {
   return config.pathOf('savefile_directory', 'saves')
 }
 
-function statesFolder(config: RetroArchConfig): string {
+/** Where RetroArch keeps all states. */
+export function statesFolder(config: RetroArchConfig): string {
   return config.pathOf('savestate_directory', 'states')
 }
