@@ -13,14 +13,20 @@ const DATA_BYTES = 300 * 2 ** 20
 
 /** Builds `probe.exe` for these bits, unless it is built, and returns its path. It may need the network. */
 export async function buildProbe(bits: 32 | 64 = 64): Promise<string> {
-  const source = join(import.meta.dirname, 'probe.c')
-  const file = join(ROOT, 'build/pc-games', `${hash('sha256', fs.readFileSync(source)).slice(0, 12)}-${bits}/probe.exe`)
+  return await buildProgram('probe', bits, LIBRARIES)
+}
+
+/** As `buildProbe`, for another C file of this folder. */
+export async function buildProgram(name: string, bits: 32 | 64, flags: readonly string[]): Promise<string> {
+  const source = join(import.meta.dirname, `${name}.c`)
+  const version = hash('sha256', fs.readFileSync(source)).slice(0, 12)
+  const file = join(ROOT, 'build/pc-games', `${version}-${bits}/${name}.exe`)
   if (fs.existsSync(file)) return file
   await installPackages([`gcc-mingw-w64-${bits === 64 ? 'x86-64' : 'i686'}-win32`])
   fs.mkdirSync(dirname(file), { recursive: true })
   const draft = `${file}.${process.pid}.exe`
   const compiler = `${bits === 64 ? 'x86_64' : 'i686'}-w64-mingw32-gcc`
-  execFileSync(compiler, ['-O1', '-s', '-mwindows', source, '-o', draft, ...LIBRARIES])
+  execFileSync(compiler, ['-O1', '-s', '-mwindows', source, '-o', draft, ...flags])
   fs.renameSync(draft, file)
   return file
 }

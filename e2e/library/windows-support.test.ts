@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// Windows games find codecs, their language and their own libraries, in the sandbox of an ordinary user on Debian 13.
+
+import { test } from 'node:test'
+import { PHONE } from '../support/library/controller.ts'
+import { newFriend } from '../support/library/pages.ts'
+import { playChecks, putChecks } from '../support/pc/checks.ts'
+import { openPcLibrary } from '../support/pc/journeys.ts'
+import { NEEDS_ROOT, openDebian13 } from '../support/pc/system.ts'
+
+const OPTIONS = { skip: NEEDS_ROOT, timeout: 600_000 }
+
+test("videos and music play, Japanese shows, a game's own libraries load, and a phone types", OPTIONS, async () => {
+  await using system = await openDebian13(32)
+  await using library = await openPcLibrary(system, putChecks)
+  const { site, host, pc } = library
+  await playChecks(site, pc, [host, await newFriend(host, 'Ada', PHONE)])
+})
