@@ -50,7 +50,7 @@ await runApp({ name: 'backup', logLevel: 'warn' }, async ({ signal }) => {
     const parts = existsSync(folder) ? await partsOf(folder) : []
     if (parts.length === 0) throw new Error(`${folder} has no data`)
     // Damaged accounts must not replace a good backup with one that cannot be restored.
-    await countPeople(folder)
+    const people = await countPeople(folder)
     const options = { folder, path: config.path, signal, user }
     const contents = await measure(parts, options)
     const admit = async (disk: string) => await requireSpace(disk, contents, reserve, options)
@@ -60,7 +60,7 @@ await runApp({ name: 'backup', logLevel: 'warn' }, async ({ signal }) => {
     const target = file === '-' ? file : resolve(config.workingFolder, file)
     const warnings = await storeBackup(target, { admit, write }, signal)
     if (user !== undefined && isServiceOff(config)) warnings.unshift(SERVICE_OFF)
-    const lines = [`Backed up ${folder}. The backup holds private keys.${hint}`, CONTENTS]
+    const lines = [`Backed up ${folder}. The backup holds private keys.${hint}`, `Accounts: ${people}.`, CONTENTS]
     process.exitCode = reportBackup(lines, warnings)
   } catch (error) {
     throw new ExitError(1, `No backup was written: ${printable(messageOf(error)).replace(/\.$/, '')}.${hint}`)

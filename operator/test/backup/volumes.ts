@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import type { Writable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { Reserve, storeBackup } from '@nestri/homes/backup'
+import type { Checked } from '@nestri/homes/backup'
 import { writeArchive } from '../../src/commands/backup/format.ts'
 import type { Saved } from '../../src/commands/backup/kinds.ts'
 import { packVolume } from '../../src/commands/backup/volume-files.ts'
@@ -33,13 +34,14 @@ export function shellIn(cwd: string): Shell {
 
 export interface VolumeOptions {
   objects?: Saved[]
+  onChecked?: (checked: Checked) => void
   /** May change the members on their way into the archive. */
   alter?: (members: AsyncIterable<Buffer>) => AsyncIterable<Buffer>
 }
 
 /** Backs up each folder in `homes` as a volume. No warning means the exit status 0. */
 export async function backUpVolumes(homes: string, file: string, options: VolumeOptions = {}): Promise<string[]> {
-  const { objects = [], alter = (members) => members } = options
+  const { objects = [], alter = (members) => members, onChecked = () => undefined } = options
   const names = readdirSync(homes)
   const parts = names.map((name) => `homes/${name}`)
   const warnings: string[] = []
@@ -52,7 +54,7 @@ export async function backUpVolumes(homes: string, file: string, options: Volume
     await writeArchive({ objects, files: alter(files()), manifest }, new Reserve(0).guard(disks), output, NEVER)
     return { parts, warnings }
   }
-  return await storeBackup(file, { write }, NEVER)
+  return await storeBackup(file, { write, onChecked }, NEVER)
 }
 
 if (import.meta.main) {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which scheduled backups stay: the newest ones, and each that has a copy of a home for which no later backup
-// has an equally good one. A volume that is deleted with its room keeps none. Pure.
+// Decides which scheduled backups stay: the newest ones, and each that has a copy of a home or of the accounts for which
+// no later backup has an equally good one. A volume that is deleted with its room keeps none. Pure.
 
-import { shownPath } from '@nestri/homes/backup'
+import { ACCOUNTS_PART, shownPath } from '@nestri/homes/backup'
 import type { Checked } from '@nestri/homes/backup'
 import * as v from 'valibot'
 import { partOf } from '../backup/format.ts'
 
 export const copySchema = v.object({
-  /** The folder in the backup, such as `homes/ada`. */
+  /** The folder in the backup, such as `homes/ada`, or `ACCOUNTS_PART`. */
   part: v.string(),
   /** The number of the first backup after the home was last emptied or replaced. Copies with another one have other saves. */
   since: v.number(),
@@ -43,8 +43,10 @@ export function nextBackup(
   const number = (oldestFirst.at(-1)?.number ?? 0) + 1
   const newest = new Map(oldestFirst.flatMap(({ copies }) => copies.map((copy) => [copy.part, copy] as const)))
   const inUse = new Set(inventory.inUse.map(partOf))
-  const parts = [...inventory.parts.keys()]
+  const parts = [...inventory.parts.keys(), ...(files.hasAccounts ? [ACCOUNTS_PART] : [])]
   const emptied = parts.filter((part) => files.isEmptiedSince(part, newest.get(part)?.sample ?? []))
+  const hadAccounts = oldestFirst.at(-1)?.copies.some(({ part }) => part === ACCOUNTS_PART) === true
+  if (hadAccounts && !files.hasAccounts) emptied.push(ACCOUNTS_PART)
   // On a new volume, one session may recreate most paths of a small home, but not its saves.
   const isNew = (part: string): boolean => emptied.includes(part) || newest.get(part)?.volume !== volumes?.get(part)
   const copies = parts.map((part) => ({

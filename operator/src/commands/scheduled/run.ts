@@ -3,7 +3,7 @@
 
 import { constants } from 'node:os'
 import { EXIT_USAGE } from '@nestri/cli'
-import { EXIT_INCOMPLETE, Reserve } from '@nestri/homes/backup'
+import { ACCOUNTS_PART, EXIT_INCOMPLETE, Reserve } from '@nestri/homes/backup'
 import type { Checked } from '@nestri/homes/backup'
 import { formatBytes } from '@nestri/protocol/library'
 import { ExitError } from '@nestri/runtime'
@@ -125,7 +125,10 @@ async function addBackup(connection: Connection, folder: BackupFolder): Promise<
     unread = (await checked.promise).inventory.unread
     return { ...(await checked.promise), volumes, transient }
   })
-  for (const part of backup.emptied) say(`Warning: ${part} has been emptied since its last backup, which stays.`)
+  for (const part of backup.emptied)
+    say(
+      `Warning: ${part === ACCOUNTS_PART ? 'the list of accounts' : part} has been emptied since its last backup, which stays.`,
+    )
   say(`Wrote ${backup.name} (${formatBytes(backup.bytes)}), and read it back.`)
   return summarize({ backup, opened, unread, nowMs: Date.now() })
 }

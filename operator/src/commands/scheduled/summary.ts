@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sums a new backup up for its record, from which metrics and `nestri status` are made. Pure.
 
+import { ACCOUNTS_PART } from '@nestri/homes/backup'
 import { VOLUME_STATES } from '../../api/backup.ts'
 import type { BackupSummary, VolumeState } from '../../api/backup.ts'
 import { partOf } from '../backup/format.ts'
@@ -32,6 +33,7 @@ export function summarize({ backup, opened, unread, nowMs }: RunFacts): BackupSu
   const lacking = (['missing', 'emptied', 'partial'] as const).flatMap((state) =>
     (byState.get(state) ?? []).map((claim) => `${claim} (${state})`),
   )
+  if (backup.emptied.includes(ACCOUNTS_PART)) lacking.unshift('the accounts (emptied)')
   const fullest = [...opened]
     .flatMap(([claim, usedRatio]) => (usedRatio === undefined ? [] : { claim, usedRatio }))
     .sort((a, b) => b.usedRatio - a.usedRatio)

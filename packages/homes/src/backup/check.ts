@@ -6,6 +6,7 @@ import { resolve } from 'node:path'
 import { addAbortSignal } from 'node:stream'
 import { formatBytes } from '@nestri/protocol/library'
 import { messageOf, printable, standardError, standardOutput } from '@nestri/runtime'
+import { ACCOUNTS_FILE, accountsIn } from './accounts.ts'
 import { EXIT_INCOMPLETE } from './file.ts'
 import { CHUNK_BYTES, inspectBackup, lossWarnings, unreadWarnings } from './inventory.ts'
 import type { Inventory } from './inventory.ts'
@@ -46,7 +47,7 @@ function checkDocuments({ documents, parts, isCluster }: Inventory, { checkAccou
   if (!isCluster && parts.size === 0) throw new Error('it is empty')
   for (const [path, content] of documents) {
     if (content === undefined) continue
-    if (path === 'library/people.json') checkAccounts(content.toString(), path)
+    if (path === ACCOUNTS_FILE) checkAccounts(content.toString(), path)
     if (!path.startsWith('objects/')) continue
     try {
       JSON.parse(content.toString())
@@ -56,7 +57,7 @@ function checkDocuments({ documents, parts, isCluster }: Inventory, { checkAccou
   }
 }
 
-function describe({ isCluster, isCounted, parts, cut, inUse }: Inventory): string[] {
+function describe({ isCluster, isCounted, parts, cut, inUse, documents }: Inventory): string[] {
   const method = isCounted
     ? 'Each home was compared with the count of its source.'
     : 'It is from version 0.2.0 or earlier and has no counts, so only its structure was checked.'
@@ -67,5 +68,6 @@ function describe({ isCluster, isCounted, parts, cut, inUse }: Inventory): strin
         `${shownPath(part)}: ${formatBytes(Number(bytes))}, files and folders: ${members}`,
     )
   const used = inUse.map((claim) => `${claim} was in use during the backup, and may lack its newest saves.`)
-  return [`It is the backup of ${isCluster ? 'a cluster' : 'one machine'}. ${method}`, ...rows, ...used]
+  const accounts = `Accounts: ${accountsIn(documents).length}.`
+  return [`It is the backup of ${isCluster ? 'a cluster' : 'one machine'}. ${method}`, accounts, ...rows, ...used]
 }

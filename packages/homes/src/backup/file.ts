@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes a backup to a file or to standard output, and checks it. An earlier file stays until the new one has been read
-// back, and is kept under another name if it may have saves that the new one lacks.
+// back, and is kept under another name if it may have saves or accounts that the new one lacks.
 
 import { createReadStream, existsSync, fstatSync } from 'node:fs'
 import { open, realpath, rename, rm, stat } from 'node:fs/promises'
@@ -10,6 +10,7 @@ import type { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { crc32 } from 'node:zlib'
 import { messageOf, printable, standardError } from '@nestri/runtime'
+import { accountsIn } from './accounts.ts'
 import { shownPart } from './counts.ts'
 import { draftOf, removeAbandonedDrafts } from './drafts.ts'
 import { CHUNK_BYTES, inspectBackup, lossWarnings } from './inventory.ts'
@@ -116,6 +117,7 @@ async function writeChecked(write: BackupWriter['write'], output: Writable, disk
     pipeline(toStore, output).catch(stop),
   ])
   if (errors.length > 0 || written === undefined || inventory === undefined) throw errors[0]
+  files.addAccounts(accountsIn(inventory.documents))
   return { warnings: [...lossWarnings(inventory), ...written.warnings], files, inventory, checksum }
 }
 
@@ -140,6 +142,7 @@ async function keepIfNeeded(file: string, { files, inventory }: Written, signal:
   try {
     const chunks = createReadStream(file, { highWaterMark: CHUNK_BYTES, signal })
     const before = await inspectBackup(chunks, { visit: (member) => earlier.add(member) })
+    earlier.addAccounts(accountsIn(before.documents))
     // A file that stays unreadable must not add a kept backup every night.
     const unreadable = [...inventory.unreadFiles].flatMap(([part, unread]) =>
       before.parts.has(part) && unread > (before.unreadFiles.get(part) ?? 0) ? shownPart(part) : [],
