@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { crc32 } from 'node:zlib'
 import { linuxProgram, windowsProgram, writeFiles } from '@nestri/collections/pc-files'
 import type { InstallRequest } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
@@ -34,6 +35,28 @@ function zipInCodePage(host: Host, codePage: number, files: Record<string, strin
   const options = ['--format=zip', `--options=hdrcharset=CP${codePage}`, '-cf', file, ...fs.readdirSync(source.path)]
   execFileSync('bsdtar', options, { cwd: source.path, env: { ...process.env, LC_ALL: 'C.UTF-8' } })
   return file
+}
+
+/** No free program writes RAR, so this stores one file in the format of its version 4. */
+function rarOf(name: string, content: Buffer): Buffer {
+  const block = (type: number, flags: number, body: Buffer): Buffer => {
+    const header = Buffer.concat([Buffer.of(0, 0, type, flags & 0xff, flags >> 8, 7 + body.length, 0), body])
+    header.writeUInt16LE(crc32(header.subarray(2)) & 0xffff)
+    return header
+  }
+  const fields = Buffer.alloc(25)
+  for (const at of [0, 4]) fields.writeUInt32LE(content.length, at)
+  fields.writeUInt32LE(crc32(content), 9)
+  // Version 2.0 can read it, and its method is "stored".
+  fields.set([20, 0x30, name.length], 17)
+  const file = block(0x74, 0x8000, Buffer.concat([fields, Buffer.from(name)]))
+  return Buffer.concat([
+    Buffer.from('Rar!\x1a\x07\0'),
+    block(0x73, 0, Buffer.alloc(6)),
+    file,
+    content,
+    block(0x7b, 0, Buffer.of()),
+  ])
 }
 
 /** Installs a new game, and returns the program that it starts. */
@@ -67,6 +90,14 @@ test('Deflate64, split and misnamed archives, an ISO, and an ISO in a zip become
     assert.equal(await programOf(host, { path, title: `Tower ${at}` }), `Tower ${at}/tower.exe`)
     assert.equal(fs.readFileSync(join(host.home, `games/pc/Tower ${at}/data.txt`), 'utf8'), DATA)
   }
+})
+
+test('a RAR archive becomes a game, and one that cannot be read names a package', { skip }, async () => {
+  await using host = await Host.open()
+  const rar = rarOf('tower.exe', EXE)
+  host.put({ 'Downloads/tower.rar': rar, 'Downloads/half.rar': rar.subarray(0, 200) })
+  assert.equal(await programOf(host, { path: '~/Downloads/tower.rar', title: 'Tower' }), 'Tower/tower.exe')
+  assert.match((await host.install({ path: '~/Downloads/half.rar', title: 'Half' })).problem ?? '', /package 7zip-rar/)
 })
 
 test('an archive with a password says so', { skip }, async () => {

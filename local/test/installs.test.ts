@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { test } from 'node:test'
 import { linuxProgram, windowsProgram } from '@nestri/collections/pc-files'
+import { sessionSpec } from '@nestri/room'
 import { findProgram } from '@nestri/runtime'
 import { Trust } from '../src/sandbox/trust.ts'
 import { plain } from './support/collection.ts'
@@ -149,6 +150,54 @@ test('installing again replaces a game only after success and a confirmation, an
   const names = ['cover.png', 'hunt.exe', 'nestri-game.json', 'whole.dat']
   assert.deepEqual(fs.readdirSync(`${host.home}/games/pc/Hunt`).sort(), names)
   assert.partialDeepStrictEqual(host.room(game).runner.env, [{ name: 'LANG', value: 'de_DE.UTF-8' }])
+})
+
+test('a new installation keeps the program in its folder, where the saves are, or else warns', { skip }, async () => {
+  await using host = await Host.open()
+  host.put({ 'games/pc/Hunt/Hunt 1.0/bin/hunt.exe': EXE })
+  await host.catalog.scan()
+  const request = { game: host.game('Hunt').id, replaces: true }
+  const moved = await host.install({ ...request, path: host.zip('a.zip', { 'x64/hunt.exe': EXE, 'a.dat': '' }) })
+  assert.match(moved.warnings?.join() ?? '', /was Hunt 1\.0\/bin\/hunt\.exe, and is x64\/hunt\.exe now/)
+  await host.installs.end(moved.id)
+  const { id, warnings } = await host.install({
+    ...request,
+    path: host.zip('b.zip', { 'bin/hunt.exe': EXE, 'a.dat': '' }),
+  })
+  await host.installs.confirm({ id })
+  await host.reaches('done')
+  assert.deepEqual(warnings, [])
+  assert.deepEqual(host.files, [
+    'pc/Hunt/Hunt 1.0/a.dat 644',
+    'pc/Hunt/Hunt 1.0/bin/hunt.exe 644',
+    'pc/Hunt/nestri-game.json 644',
+  ])
+})
+
+test("a patch by Inno Setup is told its game's folder and language", async () => {
+  await using host = await Host.open()
+  const drive = 'games/pc/C/nestri-windows/drive_c'
+  host.put({
+    'Downloads/patch.exe': INNO,
+    'games/pc/A/bin/a.exe': EXE,
+    'games/pc/A/nestri-game.json': '{"language": "de"}',
+  })
+  host.put({
+    'games/pc/B/B 1.0/x/b.exe': EXE,
+    'games/pc/B/B 1.0/unins000.exe': EXE,
+    [`${drive}/GOG Games/C/bin/c.exe`]: EXE,
+  })
+  await host.catalog.scan()
+  for (const [title, ...words] of [
+    ['A', String.raw`/DIR=C:\Game`, '/LANG=german'],
+    ['B', String.raw`/DIR=C:\Game\B 1.0`],
+    ['C', String.raw`/DIR=C:\GOG Games\C`],
+  ] as const) {
+    const { id } = await host.install({ path: '~/Downloads/patch.exe', game: host.game(title).id, prefersStream: true })
+    const { runner } = sessionSpec(host.installs.installerOf(id)?.game.spec ?? assert.fail())
+    assert.deepEqual(runner.launchCommand.slice(2), words)
+    await host.installs.end(id)
+  }
 })
 
 test("the language under Edit is stored in the game's folder, beside what that has", async () => {

@@ -3,9 +3,8 @@
 
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { constants, copyFile, readdir } from 'node:fs/promises'
-import { join } from 'node:path'
 import { listPcPrograms, readPcGame } from '@nestri/collections'
+import type { PcGame } from '@nestri/collections'
 import { INSTALL_PREFIX } from '@nestri/protocol/library'
 import type { InstallView } from '@nestri/protocol/library'
 import { fileProblem, messageOf, printable } from '@nestri/runtime'
@@ -18,9 +17,8 @@ import { describeGame } from './game-description.ts'
 import type { InstallerSession } from './installer-session.ts'
 import { Preparation } from './preparation.ts'
 import type { PreparationOptions, Progress } from './preparation.ts'
+import { prepareReplacement } from './replacement.ts'
 import { Workspace } from './workspace.ts'
-
-const COVER = /^(cover|folder)\.(png|jpe?g|webp)$/i
 
 export interface InstallationOptions extends Omit<PreparationOptions, 'id' | 'workspace' | 'signal' | 'onProgress'> {
   download: Download
@@ -95,7 +93,7 @@ export class Installation {
     }))
     await preparation.take(download)
     const { warnings } = preparation
-    if (request.replaces === true) await this.#askToReplace(workspace.changes, warnings)
+    if (target.game !== undefined && !target.isPatch) await this.#askToReplace(workspace, target.game, preparation)
     const before = target.isPatch ? await listPcPrograms(target.folder) : []
     await this.#commit(workspace, preparation)
     const game = await finish(request.language === undefined ? [] : ['language'])
@@ -108,10 +106,11 @@ export class Installation {
     }
   }
 
-  async #askToReplace(changes: string, warnings: string[]): Promise<void> {
-    const { launch, candidates, problem } = await readPcGame(changes)
-    if (launch === undefined && candidates.length === 0) throw new Error(problem)
-    const confirmed = once(this.#answers, 'confirm', { signal: this.#cancel.signal })
+  async #askToReplace(workspace: Workspace, game: PcGame, { installed, warnings }: Preparation): Promise<void> {
+    const { signal } = this.#cancel
+    const options = { freeDisk: this.#options.limits['free-disk'], signal, mayMove: installed === undefined }
+    warnings.push(...(await prepareReplacement(workspace, game, options)))
+    const confirmed = once(this.#answers, 'confirm', { signal })
     this.#set({ step: 'confirming', warnings })
     await confirmed
   }
@@ -122,8 +121,6 @@ export class Installation {
     const { signal } = this.#cancel
     using _lock = await folders.lock(folder, signal, () => this.#set({ step: 'waiting' }))
     this.#set({ step: 'storing' })
-    const replaces = request.replaces === true
-    if (replaces) await copyCover(folder, workspace.changes)
     const description = {
       title: isPatch ? undefined : target.title,
       language: language?.code ?? request.language,
@@ -136,7 +133,7 @@ export class Installation {
       signal,
       path: config.path,
       isPatch,
-      replaces,
+      replaces: request.replaces === true,
       foldsCase: installed !== undefined || game?.launch?.kind === 'windows',
       removed: installed?.removed ?? [],
       finish: async (next) => await describeGame(next, description),
@@ -155,11 +152,4 @@ async function unusedPrograms(folder: string, before: readonly string[]): Promis
   const added = (await listPcPrograms(folder).catch(() => [])).filter((program) => !before.includes(program))
   const game = await readPcGame(folder).catch(() => undefined)
   return added.includes(game?.launch?.program ?? '') ? [] : added
-}
-
-async function copyCover(from: string, to: string): Promise<void> {
-  const covers = (await readdir(from, { withFileTypes: true })).filter((one) => one.isFile() && COVER.test(one.name))
-  const present = await readdir(to)
-  for (const { name } of covers.filter((one) => !present.includes(one.name)))
-    await copyFile(join(from, name), join(to, name), constants.COPYFILE_EXCL)
 }

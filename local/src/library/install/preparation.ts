@@ -30,6 +30,8 @@ import type { Workspace } from './workspace.ts'
 
 /** Such as an installer on a disc in a zip. */
 const MAX_NESTED_DOWNLOADS = 3
+/** As the runner says it. Every Inno Setup file is a 32-bit program. */
+const LACKS_32_BITS = /has 32 bits/
 const INNO_UNATTENDED = ['/VERYSILENT', '/SUPPRESSMSGBOXES', '/SP-', '/NORESTART']
 
 /** What changes in the view of an installation. */
@@ -117,7 +119,7 @@ export class Preparation {
     // The host may have said no in its dialog.
     if (this.#lastRun === 'shown') throw failure
     // A patch that refuses this version of the game must not be unpacked over it.
-    const hasRefused = target.isPatch && this.#lastRun === 'started' && !/has 32 bits/.test(failure.message)
+    const hasRefused = target.isPatch && this.#lastRun === 'started' && !LACKS_32_BITS.test(failure.message)
     const toolOptions = name !== undefined && offered.length > 0 ? ['--language', name] : []
     const unpackInno = async (): Promise<void> =>
       await this.#takeFiles(await this.#unpack({ kind: 'inno', files: download.files, toolOptions }), 'inno')

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Unpacks archives, disc images, GOG's `.sh` and Inno Setup files, with the first tool that can read them.
 
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onDisk } from '@nestri/homes'
 import type { Language } from '@nestri/protocol/library'
@@ -14,6 +15,7 @@ import { findTool, makeToolFolder, runTool, UnpackError } from './run-tool.ts'
 import type { ToolOptions } from './run-tool.ts'
 import { guessLanguage, legacyName } from './zip-names.ts'
 
+const DISC_OVERHEAD_BYTES = 2 * 2 ** 20
 const PROGRESS_MS = 1_000
 const HAS_PASSWORD = /passphrase|password|encrypted/i
 
@@ -133,6 +135,7 @@ async function unpackWith(
     if (kind === 'zip' && count <= MAX_FILES) legacyNames.push(...legacyName(line))
   })
   if (count > MAX_FILES) throw new Error(`it has more than ${MAX_FILES} files`)
+  if (kind === 'disc' && tool.program === 'bsdtar') await requireWholeDisc(options.files[0] ?? '', totalBytes)
   try {
     requireRoom(output, totalBytes, options.limits['free-disk'])
   } catch (cause) {
@@ -150,6 +153,11 @@ async function unpackWith(
   if (ofNames && (failure || (await find([output, '-print0'])).some((path) => path.includes('\uFFFD'))))
     throw new Error(`its file names cannot be read as ${ofNames.name}; choose the game's Language`)
   return { folder: output, guessedLanguage: language === undefined ? ofNames : undefined }
+}
+
+async function requireWholeDisc(file: string, listedBytes: number): Promise<void> {
+  if ((await stat(file)).size > 2 * listedBytes + DISC_OVERHEAD_BYTES)
+    throw new UnpackError('most of the disc is not in the format ISO 9660')
 }
 
 function reportProgress(output: string, totalBytes: number, onProgress: UnpackOptions['onProgress']): Disposable {

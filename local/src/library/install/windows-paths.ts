@@ -8,6 +8,8 @@ import { SETUP_FOLDER } from '@nestri/homes'
 
 export const GAME_ON_DRIVE: string = String.raw`C:\Game`
 const DRIVE = `${SETUP_FOLDER}/drive_c/`
+/** Installers leave these in the game's top folder. */
+const OF_INSTALLATION = /^(unins.*\.exe|goggame-\d+\.info)$/i
 const BINARY_FOLDERS = /(\/(bin\w*|system|x64|x86|win(32|64)|dosbox|scummvm))+$/i
 
 /** @param path counts from the game's folder */
@@ -18,12 +20,16 @@ export function windowsPathOf(path: string): string {
 /** The folder of Windows into which a game was installed. Its patches go there, and its players' saves may lie there. */
 export async function installedFolder(game: PcGame | undefined): Promise<string> {
   const program = game?.launch?.program ?? game?.candidates[0]
-  if (game === undefined || !program?.startsWith(DRIVE)) return GAME_ON_DRIVE
-  for (let folder = dirname(program); folder.startsWith(DRIVE); folder = dirname(folder)) {
+  if (game === undefined || program === undefined) return GAME_ON_DRIVE
+  const isOnDrive = program.startsWith(DRIVE)
+  const top = isOnDrive ? DRIVE.slice(0, -1) : '.'
+  const folders = [dirname(program)]
+  while (folders[0] !== top) folders.unshift(dirname(folders[0] ?? top))
+  for (const folder of folders) {
     const names = await readdir(join(game.folder, folder)).catch(() => [])
-    if (names.some((name) => /^unins.*\.exe$/i.test(name))) return windowsPathOf(folder)
+    if (names.some((name) => OF_INSTALLATION.test(name)) && `${folder}/` !== DRIVE) return windowsPathOf(folder)
   }
-  return windowsPathOf(dirname(program).replace(BINARY_FOLDERS, ''))
+  return isOnDrive ? windowsPathOf(dirname(program).replace(BINARY_FOLDERS, '')) : GAME_ON_DRIVE
 }
 
 /**

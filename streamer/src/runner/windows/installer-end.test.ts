@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { NestriError } from '@nestri/protocol'
 import { initialState, next, roomRules } from '../steps/plan.ts'
 import { installerEnd } from './installer-end.ts'
 
@@ -17,4 +18,10 @@ function effectOf(code: number): string | undefined {
 
 test('a quick installer ends its room, also if it asks for a restart, and a failed one is not started again', () => {
   assert.deepEqual([0, 194, 1].map(effectOf), ['finish', 'finish', 'give-up'])
+})
+
+test('a logged failure counts only if the installer itself has failed', () => {
+  const cause = new NestriError('ERR_GAME_FAILED', { cause: 'the game needs .NET', remedy: 'Install it' })
+  const fatalOf = (inOrder: boolean) => installerEnd({ reason: cause.message, inOrder, cause }).fatal
+  assert.deepEqual([fatalOf(true), fatalOf(false)], [undefined, cause])
 })

@@ -9,9 +9,11 @@ const NEEDS_RESTART = /^ended with exit code 194\b/
 
 /** Makes the end of an installer's run the end of its room. */
 export function installerEnd(end: StepEnd): StepEnd {
-  const { reason, inOrder, cause, fatal, lacks } = end
-  if (fatal === undefined && lacks === undefined && cause === undefined && (inOrder || NEEDS_RESTART.test(reason)))
-    return { ...end, isDone: true }
+  const { cause, ...withoutCause } = end
+  const { reason, inOrder, fatal, lacks } = end
+  // An installer starts runtimes' installers too, and succeeds although Wine logs the failure of one.
+  const hasSucceeded = inOrder || (cause === undefined && NEEDS_RESTART.test(reason))
+  if (fatal === undefined && lacks === undefined && hasSucceeded) return { ...withoutCause, isDone: true }
   const status = reason.replace(/^ended (with|by) /, '')
   return { ...end, fatal: fatal ?? cause ?? new NestriError('ERR_PROGRAM_EXIT', { program: 'the installer', status }) }
 }

@@ -108,7 +108,9 @@ function Answers({ install: { id, step, newPrograms = [] } }: { install: Install
       )}
       {newPrograms.map((program) => (
         <Button key={program} onClick={() => act('confirm-install', { id, program })}>
-          Start <bdi>{program}</bdi> from now on
+          <span>
+            Start <bdi>{program}</bdi> from now on
+          </span>
         </Button>
       ))}
     </>
