@@ -31,6 +31,9 @@ interface Tool {
   inCodePage?: (codePage: number) => string[]
 }
 
+/** An installed tool, with its folder from `makeToolFolder`. */
+type ReadyTool = Tool & { program: string; folder: string }
+
 /** Without a passphrase, bsdtar and 7-Zip would ask for one. */
 const BSDTAR_FILE = ['--passphrase', 'none', '--file']
 const BSDTAR: Tool = {
@@ -119,28 +122,10 @@ function explain(kind: UnpackOptions['kind'], failures: readonly string[], missi
     : `${cause}. If the download is complete, install the package ${packages.join(' and ')}`
 }
 
-async function unpackWith(
-  tool: Tool & { program: string; folder: string },
-  legacyNames: Buffer[],
-  options: UnpackOptions,
-): Promise<Unpacked> {
-  const { kind, language, toolOptions = [] } = options
+async function unpackWith(tool: ReadyTool, legacyNames: Buffer[], options: UnpackOptions): Promise<Unpacked> {
+  const { language, toolOptions = [] } = options
   const output = join(tool.folder, 'output')
-  let [count, totalBytes] = [0, 0]
-  await runTool(options, tool.folder, [tool.program, ...toolOptions, ...tool.list], (line) => {
-    const size = tool.size.exec(line)?.[1]
-    if (size === undefined) return
-    count++
-    totalBytes += onDisk(Number(size))
-    if (kind === 'zip' && count <= MAX_FILES) legacyNames.push(...legacyName(line))
-  })
-  if (count > MAX_FILES) throw new Error(`it has more than ${MAX_FILES} files`)
-  if (kind === 'disc' && tool.program === 'bsdtar') await requireWholeDisc(options.files[0] ?? '', totalBytes)
-  try {
-    requireRoom(output, totalBytes, options.limits['free-disk'])
-  } catch (cause) {
-    throw new Error(`it needs ${sizeText(totalBytes)}, and ${(cause as Error).message}`, { cause })
-  }
+  const totalBytes = await listWith(tool, legacyNames, options)
   const ofNames = legacyNames.length === 0 ? undefined : (language ?? guessLanguage(legacyNames))
   const [verb = '', ...rest] = tool.extract
   const inCodePage = (ofNames && tool.inCodePage?.(ofNames.codePage)) ?? []
@@ -153,6 +138,27 @@ async function unpackWith(
   if (ofNames && (failure || (await find([output, '-print0'])).some((path) => path.includes('\uFFFD'))))
     throw new Error(`its file names cannot be read as ${ofNames.name}; choose the game's Language`)
   return { folder: output, guessedLanguage: language === undefined ? ofNames : undefined }
+}
+
+/** Checks that the download's files fit, and returns their size. It adds to `legacyNames`. */
+async function listWith(tool: ReadyTool, legacyNames: Buffer[], options: UnpackOptions): Promise<number> {
+  const { kind, toolOptions = [] } = options
+  let [count, totalBytes] = [0, 0]
+  await runTool(options, tool.folder, [tool.program, ...toolOptions, ...tool.list], (line) => {
+    const size = tool.size.exec(line)?.[1]
+    if (size === undefined) return
+    count++
+    totalBytes += onDisk(Number(size))
+    if (kind === 'zip' && count <= MAX_FILES) legacyNames.push(...legacyName(line))
+  })
+  if (count > MAX_FILES) throw new Error(`it has more than ${MAX_FILES} files`)
+  if (kind === 'disc' && tool.program === 'bsdtar') await requireWholeDisc(options.files[0] ?? '', totalBytes)
+  try {
+    requireRoom(tool.folder, totalBytes, options.limits['free-disk'])
+  } catch (cause) {
+    throw new Error(`it needs ${sizeText(totalBytes)}, and ${(cause as Error).message}`, { cause })
+  }
+  return totalBytes
 }
 
 async function requireWholeDisc(file: string, listedBytes: number): Promise<void> {
