@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench:scan`: a library that starts on a scraped collection of 5,000 and of 50,000 ROMs.
+// `npm run bench:scan`: a library that starts on a scraped collection of 5,000 and of 50,000 ROMs, and one that shares 400 and 4,000 DOS games.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { startOurs } from '@nestri/e2e'
 import { freePorts, waitFor } from '@nestri/runtime'
@@ -15,6 +15,8 @@ import { valueRow, type Row } from './report.ts'
 import { progress, runBench } from './support/run-bench.ts'
 
 const [SMALL, LARGE] = [5_000, 50_000]
+const [FEW_DOS, MANY_DOS] = [400, 4_000]
+const DOS_CHANGES = 5
 const ASK_EVERY_MS = 50
 const DEADLINE_MS = 120_000
 const STORY = 'A long road leads through caves &amp; castles to the last of the seven towers. '.repeat(8)
@@ -85,19 +87,70 @@ async function measure(home: string, count: number, withIdle = false): Promise<F
   return figures
 }
 
+/** Each game has a folder, which it gets whole. The core is never started. */
+function writeDosGames(home: string, count: number): void {
+  const files = Array.from({ length: count }, (_, at) => [`ROMs/dos/G${at}/G${at}.COM`, `game ${at}`] as const)
+  for (const [path, text] of [
+    ...files,
+    ['games/.keep', ''],
+    ['.config/retroarch/cores/dosbox_pure_libretro.so', ''],
+    ['.config/retroarch/cores/dosbox_pure_libretro.info', 'supported_extensions = "com"\ndatabase = "DOS"\n'],
+  ] as const) {
+    mkdirSync(dirname(join(home, path)), { recursive: true })
+    writeFileSync(join(home, path), text)
+  }
+}
+
+/** The launcher's CPU time for changing one game's groups, while all are shared. */
+async function dosChangeMs(home: string, count: number): Promise<number> {
+  rmSync(join(home, '.local'), { recursive: true, force: true })
+  const words = [join(home, 'games'), '--port', `${await freePorts(6)}`]
+  await using launcher = startOurs('local/src/main.ts', { HOME: home, XDG_DATA_DIRS: home }, words)
+  const printed = async (pattern: RegExp): Promise<RegExpExecArray> =>
+    await waitFor(() => pattern.exec(launcher.lines.join('\n')) ?? undefined, {
+      what: `${pattern}`,
+      deadlineMs: DEADLINE_MS,
+    })
+  const [, origin, secret] = await printed(/(http\S+)\/#invite=(\S+)/)
+  await printed(new RegExp(`and ${count} found`))
+  let token = ''
+  const send = async (command: string, body: object): Promise<unknown> => {
+    const headers = { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) }
+    const response = await fetch(`${origin}/portal/${command}`, { method: 'POST', headers, body: JSON.stringify(body) })
+    if (!response.ok) throw new Error(`${command}: ${await response.text()}`)
+    token ||= /nestri=([\w-]+)/.exec(response.headers.get('set-cookie') ?? '')?.[1] ?? ''
+    return await response.json()
+  }
+  await send('accept-invite', { secret })
+  const found = (await send('search-games', { text: '', system: '', state: 'all' })) as { games: { id: string }[] }
+  const games = found.games.map(({ id }) => id)
+  await send('share', { games, isShared: true, groups: [] })
+  const cpuMs = (): number => processTree(listProcesses(), launcher.child.pid ?? 0)[0]?.cpuMs ?? 0
+  const beforeMs = cpuMs()
+  for (const game of games.slice(0, DOS_CHANGES))
+    await send('share', { games: [game], isShared: true, groups: ['adults'] })
+  return (cpuMs() - beforeMs) / DOS_CHANGES
+}
+
 await runBench('scan', options, async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-bench-'))
   const homeOf = (count: number): string => join(folder.path, `${count}`)
   for (const count of [1, SMALL, LARGE]) writeCollection(homeOf(count), count)
+  for (const count of [FEW_DOS, MANY_DOS]) writeDosGames(homeOf(count), count)
   // Fills Node's compile cache.
   await measure(homeOf(1), 1)
   const turns: Record<'base' | 'small' | 'large', Figures>[] = []
+  const dosTurns: Record<'few' | 'many', number>[] = []
   for (let start = 1; start <= options.starts; start++) {
     progress(`turn ${start} of ${options.starts}`)
     turns.push({
       base: await measure(homeOf(1), 1),
       small: await measure(homeOf(SMALL), SMALL),
       large: await measure(homeOf(LARGE), LARGE, start === 1),
+    })
+    dosTurns.push({
+      few: await dosChangeMs(homeOf(FEW_DOS), FEW_DOS),
+      many: await dosChangeMs(homeOf(MANY_DOS), MANY_DOS),
     })
   }
   const row = (name: string, unit: string, figure: (turn: (typeof turns)[number]) => number, most?: number): Row =>
@@ -116,6 +169,18 @@ await runBench('scan', options, async () => {
     valueRow(
       { name: 'idle 50000', unit: '%' },
       turns.slice(0, 1).map(({ large }) => large.idle),
+    ),
+    valueRow(
+      { name: 'dos-change 400', unit: 'ms' },
+      dosTurns.map(({ few }) => few),
+    ),
+    valueRow(
+      { name: 'dos-change 4000', unit: 'ms' },
+      dosTurns.map(({ many }) => many),
+    ),
+    valueRow(
+      { name: 'dos-growth', unit: 'times', target: { value: 12 } },
+      dosTurns.map(({ few, many }) => many / few),
     ),
   ]
 })

@@ -145,3 +145,21 @@ test('no change shows restricted content to a new person, and untouched games st
   })
   await fc.assert(property, { seed: SEED, numRuns: RUNS, includeErrorInReport: true, endOnFailure: true })
 })
+
+test('a renamed ROM keeps its groups through Share all, until the host shares it again', async () => {
+  using host = await scanned(plain('roms/gb/Kart.gb', 'roms/gb/Cellar.gb'))
+  const games = new SharedGames(host)
+  await games.share({ Kart: [], Cellar: ['adults'] })
+  for (const [from, to] of [
+    ['Cellar', 'Attic'],
+    ['Attic', 'Roof'],
+  ] as const) {
+    renameSync(`${host.home}/roms/gb/${from}.gb`, `${host.home}/roms/gb/${to}.gb`)
+    await host.catalog.scan()
+    await games.share({ [to]: [] })
+    assert.deepEqual(await games.offers(), { Kart: PLAYERS, [to]: ADULTS })
+  }
+  assert.match(host.problems.join(), /^Roof: only adults can play it, as under its earlier name/)
+  await games.share({ Roof: [] })
+  assert.deepEqual(await games.offers(), { Kart: PLAYERS, Roof: PLAYERS })
+})

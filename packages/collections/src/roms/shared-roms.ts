@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // On one machine, a host shares single games. This keeps a shared game from showing its players more than the host chose.
 
+import { dirname } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { isRomArchive } from '@nestri/protocol'
 import { commonAudience, isNoWider } from '@nestri/protocol/library'
 import type { Audience } from '@nestri/protocol/library'
-import { isWithin } from '@nestri/runtime'
 import { isList } from './discs.ts'
 import type { Rom } from './rom.ts'
 import { mediaOf, shortHash } from './samples.ts'
@@ -20,6 +21,10 @@ export interface Approval extends Content {
   missingDigest: string
   /** Its present content has been held back. */
   isHeld?: boolean | undefined
+  /** It was shared with the content of a missing, stricter game. It keeps those `groups` while it is `sharedWith` the same. */
+  kept?: { groups: string[]; sharedWith: string[] } | undefined
+  /** Another game has kept its groups. Once the host lifts them there, they do not come back. */
+  isPassedOn?: boolean | undefined
 }
 
 export interface SharedRom {
@@ -57,6 +62,8 @@ interface Sharing {
 export class SharedRoms {
   readonly #options: SharedRomsOptions
   readonly #byFile: Map<string, { file: string; game: SharedRom }[]>
+  /** The games with a file anywhere below each folder that a game gets whole. */
+  readonly #byFolder: Map<string, { folder: string; game: SharedRom }[]>
   readonly #bySample: Map<string, { sample: string; id: string }[]>
   readonly #sharings: Sharing[]
   /** By id: the content that a restricted game had, and has no longer. It may be anywhere now. */
@@ -67,17 +74,25 @@ export class SharedRoms {
   constructor(options: SharedRomsOptions) {
     const { games, approvals, shared } = options
     this.#options = options
+    for (const [id, approval] of approvals)
+      if (approval.kept && !isDeepStrictEqual(approval.kept.sharedWith, shared.get(id))) approval.kept = undefined
     const uses = games.flatMap((game) => mediaOf(game.rom).map((file) => ({ file, game })))
     this.#byFile = Map.groupBy(uses, ({ file }) => file)
+    const mounted = new Set(games.map(({ rom }) => rom.realFolder))
+    const inside = uses.flatMap(({ file, game }) => foldersAbove(file, mounted).map((folder) => ({ folder, game })))
+    this.#byFolder = Map.groupBy(inside, ({ folder }) => folder)
     const known = [...approvals].flatMap(([id, { samples }]) => samples.map((sample) => ({ sample, id })))
     this.#bySample = Map.groupBy(known, ({ sample }) => sample)
     const all = [...approvals].map(([id, approval]) => ({ id, isArchive: hasArchive(approval) }))
-    this.#sharings = [...new Map(all.map((one) => [JSON.stringify([shared.get(one.id), one.isArchive]), one])).values()]
+    this.#sharings = [
+      ...new Map(all.map((one) => [JSON.stringify([this.#groupsOf(one.id), one.isArchive]), one])).values(),
+    ]
   }
 
   /** By id. */
   async review(): Promise<Map<string, Restriction>> {
     await this.#findMissing()
+    await this.#keepGroupsOfRenamed()
     const restrictions = new Map<string, Restriction>()
     const held: string[] = []
     for (const game of this.#options.games) {
@@ -85,16 +100,24 @@ export class SharedRoms {
       const cause =
         groups === null ? 'its files are shared with too many different groups' : await this.#check(game, groups)
       if (cause !== undefined) held.push(game.rom.real)
-      const narrowed = this.#narrowing(game, groups)
-      restrictions.set(game.id, { groups: groups ?? [], heldBack: cause && `${cause}, ${RELEASE}`, narrowed })
+      const kept = this.#options.approvals.get(game.id)?.kept?.groups
+      restrictions.set(game.id, {
+        groups: commonAudience(groups, kept ?? []) ?? kept ?? [],
+        heldBack: cause && `${cause}, ${RELEASE}`,
+        narrowed: kept ? keptText(kept) : this.#narrowing(game, groups),
+      })
     }
+    this.#holdFoldersAround(held, restrictions)
+    return restrictions
+  }
+
+  #holdFoldersAround(held: readonly string[], restrictions: ReadonlyMap<string, Restriction>): void {
+    const folders = new Set(this.#byFolder.keys())
+    const heldIn = new Map(held.toReversed().flatMap((file) => foldersAbove(file, folders).map((one) => [one, file])))
     for (const { id, rom } of this.#options.games) {
-      const { realFolder } = rom
-      const file = realFolder && held.find((one) => isWithin(realFolder, one))
-      const restriction = restrictions.get(id)
+      const [file, restriction] = [heldIn.get(rom.realFolder ?? ''), restrictions.get(id)]
       if (file && restriction) restriction.heldBack ??= `it gets the folder of ${file}, which is held back`
     }
-    return restrictions
   }
 
   #narrowing(game: SharedRom, groups: Audience): string | undefined {
@@ -104,10 +127,10 @@ export class SharedRoms {
   }
 
   async #findMissing(): Promise<void> {
-    const { games, approvals, shared, sampler } = this.#options
+    const { games, approvals, sampler } = this.#options
     const byId = new Map(games.flatMap(({ rom, parts }) => [...parts.keys()].map((id) => [id, rom] as const)))
     for (const [id, approval] of approvals) {
-      if (!shared.get(id)?.length) continue
+      if (this.#groupsOf(id).length === 0) continue
       const rom = byId.get(id)
       const present = rom === undefined ? [] : (await sampler.contentOf(rom)).samples
       const samples = approval.samples.filter((sample) => !present.includes(sample))
@@ -115,18 +138,35 @@ export class SharedRoms {
     }
   }
 
+  /** A renamed ROM is a new game, and Share all would give it to everybody without a word. */
+  async #keepGroupsOfRenamed(): Promise<void> {
+    const { games, approvals, shared, sampler } = this.#options
+    for (const game of this.#missing.size === 0 ? [] : games.filter(({ id }) => !approvals.has(id))) {
+      const { samples } = await sampler.contentOf(game.rom)
+      const isMissing = ({ id, sample }: { id: string; sample: string }): boolean =>
+        this.#missing.get(id)?.samples.includes(sample) === true && approvals.get(id)?.isPassedOn !== true
+      const origins = samples.flatMap((sample) => this.#bySample.get(sample)?.filter(isMissing) ?? [])
+      const groups = commonOf(origins.map(({ id }) => this.#groupsOf(id)))
+      if (groups === null || isNoWider(this.#audienceOf(game), groups)) continue
+      const { digest } = this.#missingStricterThan(commonAudience(this.#audienceOf(game), groups))
+      const kept = { groups: [...groups], sharedWith: [...(shared.get(game.id) ?? [])] }
+      approvals.set(game.id, { ...(await this.#approve(game.rom, digest)), kept })
+      for (const { id } of origins) Object.assign(approvals.get(id) ?? {}, { isPassedOn: true })
+    }
+  }
+
   /** Why the game is held back. Otherwise its present content is approved. */
   async #check(game: SharedRom, limit: Audience): Promise<string | undefined> {
-    const { approvals, shared } = this.#options
+    const { approvals } = this.#options
     const audience = commonAudience(this.#audienceOf(game), limit)
     const missing = this.#missingStricterThan(audience)
     const last = await this.#lastApproval(game, missing.digest)
-    const now = await this.#approve(game.rom, last.missingDigest)
+    const now = { ...(await this.#approve(game.rom, last.missingDigest)), kept: last.kept }
     const added = now.samples.filter((sample) => !last.samples.includes(sample))
     const newFile = now.files.find((file) => !last.files.includes(file))
     if (added.length > 0 && newFile !== undefined) return `it would now also show ${newFile}, which was not shared`
     const hasChanged = added.length > 0 || now.folderDigest !== last.folderDigest
-    const isStricter = ({ id }: { id: string }): boolean => !isNoWider(audience, shared.get(id) ?? [])
+    const isStricter = ({ id }: { id: string }): boolean => !isNoWider(audience, this.#groupsOf(id))
     const mayBePacked = (other: Sharing): boolean => isStricter(other) && (other.isArchive || hasArchive(now))
     const isOtherGame =
       added.some((sample) => this.#bySample.get(sample)?.some(isStricter)) ||
@@ -171,7 +211,12 @@ export class SharedRoms {
   }
 
   #audienceOf({ parts }: SharedRom): Audience {
-    return commonOf([...parts.keys()].map((id) => this.#options.shared.get(id) ?? []))
+    return commonOf([...parts.keys()].map((id) => this.#groupsOf(id)))
+  }
+
+  #groupsOf(id: string): readonly string[] {
+    const [own = [], kept] = [this.#options.shared.get(id), this.#options.approvals.get(id)?.kept]
+    return kept === undefined ? own : (commonAudience(own, kept.groups) ?? kept.groups)
   }
 
   /** Of the other shared games with one of its files, and of all in a folder that it gets whole. */
@@ -180,7 +225,7 @@ export class SharedRoms {
     const audiences = uses.filter((use) => use.game !== game).map((use) => this.#audienceOf(use.game))
     const { realFolder } = game.rom
     if (realFolder !== undefined && !this.#folderAudiences.has(realFolder)) {
-      const inside = [...this.#byFile].flatMap(([file, ofFile]) => (isWithin(realFolder, file) ? ofFile : []))
+      const inside = this.#byFolder.get(realFolder) ?? []
       this.#folderAudiences.set(realFolder, commonOf(inside.map((use) => this.#audienceOf(use.game))))
     }
     const ofFolder = this.#folderAudiences.get(realFolder ?? '')
@@ -192,7 +237,7 @@ export class SharedRoms {
     const known = this.#missingFor.get(key)
     if (known !== undefined) return known
     const stricter = [...this.#missing].flatMap(([id, approval]) =>
-      isNoWider(audience, this.#options.shared.get(id) ?? []) ? [] : approval,
+      isNoWider(audience, this.#groupsOf(id)) ? [] : approval,
     )
     const digest = shortHash(
       stricter
@@ -204,6 +249,17 @@ export class SharedRoms {
     this.#missingFor.set(key, missing)
     return missing
   }
+}
+
+function keptText(groups: readonly string[]): string {
+  return `only ${groups.join(' or ')} can play it, as under its earlier name; hide it and share it again to change that`
+}
+
+/** Those of the folders that have the file anywhere below them. */
+function foldersAbove(file: string, folders: ReadonlySet<string | undefined>): string[] {
+  const above = [file]
+  for (let path = file; dirname(path) !== path; path = dirname(path)) above.push(dirname(path))
+  return above.filter((folder) => folders.has(folder))
 }
 
 /** Samples do not look into archives, so they cannot tell whether one has the content of another game. */
