@@ -2,6 +2,7 @@
 // Recognizes a PC game under another name, and tells a patch from another game in its place. It reads only the first
 // levels of the folder.
 
+import type { Stats } from 'node:fs'
 import { lstat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import type { Stamps } from '../roms/disk.ts'
@@ -13,6 +14,7 @@ const MAX_FOLDERS = 48
 const MAX_SIZES_PER_FOLDER = 16
 const MAX_SIZES = 192
 const SAMPLED_FILES = 3
+const RECORDED_INODES = 6
 /** Hosts add these to a game that stays the same. */
 const OF_HOST = /^(cover\.\w+|folder\.\w+|nestri-game\.json)$/i
 /** Programs, libraries, texts, fonts and runtimes, which games of one engine or store have in common. */
@@ -38,9 +40,8 @@ export async function fingerprint(root: string, sampler: Sampler): Promise<{ con
     names.push(...files, ...subfolders)
   }
   const statOf = async (path: string) => await lstat(posix.join(root, path)).catch(() => undefined)
-  const sizes = await Promise.all(
-    sized.slice(0, MAX_SIZES).map(async (path) => ({ path, bytes: (await statOf(path))?.size ?? 0 })),
-  )
+  const [own, ...stats] = await Promise.all(['', ...sized.slice(0, MAX_SIZES)].map(statOf))
+  const sizes = stats.map((one, at) => ({ path: sized[at] ?? '', bytes: one?.size ?? 0 }))
   const largest = sizes.filter(({ bytes }) => bytes > 0).sort((a, b) => b.bytes - a.bytes)
   const samplesOf = async (files: readonly { path: string }[]): Promise<string[]> => {
     const paths = await Promise.all(files.slice(0, SAMPLED_FILES).map(async ({ path }) => await folder.use(path)))
@@ -48,11 +49,22 @@ export async function fingerprint(root: string, sampler: Sampler): Promise<{ con
     return samples.filter((sample) => sample !== undefined)
   }
   const whole = shortHash(largest.length === 0 ? root : JSON.stringify([sizes, await samplesOf(largest)]))
-  const inode = shortHash(String((await statOf(''))?.ino))
+  const inode = shortHash(String(own?.ino))
+  const folderDigest = shortHash(JSON.stringify([inode, names]))
   const content = {
     samples: [...new Set([whole, ...(await samplesOf(largest.filter(({ path }) => !OF_MANY_GAMES.test(path))))])],
-    folderDigest: shortHash(JSON.stringify([inode, names])),
+    folderDigest,
     inode,
+    // The lowest hashes are a random choice that stays the same while other files come and go.
+    inodes: [
+      inodeMark(own),
+      ...(own?.birthtimeMs ? stats.map(inodeMark).sort().slice(0, RECORDED_INODES) : [folderDigest]),
+    ],
   }
   return { content, stamps: folder.stamps }
+}
+
+/** File systems give a deleted file's number to the next new one, so the time of creation belongs to it. */
+function inodeMark(stats: Stats | undefined): string {
+  return shortHash(`${stats?.ino} ${stats?.birthtimeMs}`)
 }

@@ -19,6 +19,8 @@ export interface Content {
   folderDigest?: string | undefined
   /** Of a PC game's folder. It stays when the folder is moved within its file system. */
   inode?: string | undefined
+  /** Of a PC game: the first stands for its folder and the others for some files, whatever they hold. No copy has them. */
+  inodes?: string[] | undefined
 }
 
 /** The real paths of a game's ROM, discs and tracks, without patches. */

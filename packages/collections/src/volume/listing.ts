@@ -148,6 +148,7 @@ const inventoryGame = v.object({
   samples: v.array(text(16)),
   folderDigest: v.optional(text(16)),
   inode: v.optional(text(16)),
+  inodes: v.optional(v.pipe(v.array(text(16)), v.maxLength(16))),
 })
 
 const pcLaunch = v.object({
