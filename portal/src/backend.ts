@@ -42,6 +42,10 @@ export interface Game {
   hasFixedLayout?: boolean | undefined
   /** It continues from an automatic state, unless the wish is `fresh`. */
   isEmulated?: boolean | undefined
+  /** It has the flavor `windows`, and so saves in a Wine prefix of its own. */
+  hasPrefix?: boolean | undefined
+  /** A PC game that may be a version of one that has gone: the name of that one's folder. */
+  mayBe?: string | undefined
   /** It runs RetroArch in any way, also as a Flatpak or without a ROM. */
   hasEmulatorMenu?: boolean | undefined
   gamepadPreset?: Wish['gamepadPreset'] | undefined
@@ -65,6 +69,8 @@ export interface SandboxControls {
   confirm: (file: string) => Promise<void>
   /** Undefined goes back to each game's own network. */
   setNetwork: (games: readonly string[], network: Network | undefined) => Promise<void>
+  /** Gives a game with `mayBe` the id of that earlier game, and so its sharing, network and saves. */
+  confirmSameGame: (game: string) => Promise<void>
   /** Found games are no longer shared. */
   onHidden: (games: readonly string[]) => Promise<void>
   /** Found games are shared, with the content that they have now. */

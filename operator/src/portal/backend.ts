@@ -122,6 +122,7 @@ function gameOf({ metadata, spec, status }: Game): PortalGame {
     // Without a core, RetroArch shows its menu.
     isEmulated: flavor === 'retroarch' && runner.launchCommand.some((word) => /^(-L|--libretro)/.test(word)),
     hasEmulatorMenu: runsRetroArch(room),
+    ...(flavor === 'windows' && { hasPrefix: true }),
     // Launchers get a looser seccomp profile, and hold the logins of shops.
     hasRestrictedPod: flavor !== 'steam' && !runner.allowSandbox,
     gamepadPreset: input.gamepadMapping?.[0]?.preset,

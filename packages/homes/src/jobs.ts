@@ -108,7 +108,14 @@ export async function runHomeJob(
 /** Changes and archives load on demand, because every runner imports this one. */
 async function perform(tree: Tree, job: HomeJob, file: string): Promise<Partial<HomeJobResult>> {
   if (job.kind === 'measure') return { diskBytes: await measure(tree.places) }
-  if (job.kind === 'read') return { current: summarize(forCopy(await look(tree), tree.limits)) }
+  if (job.kind === 'read') {
+    const found = await look(tree)
+    const unused = job.games && (await import('./ownership/unused.ts')).listUnused(tree, found, job.games)
+    return {
+      current: summarize(forCopy(found, tree.limits)),
+      ...(unused !== undefined && unused.length > 0 && { unused }),
+    }
+  }
   if (job.kind === 'download') {
     const snapshot = forDownload(await look(tree), tree.limits)
     await (await import('./archive/pack.ts')).pack(tree, snapshot, job.titles, file)
@@ -120,7 +127,8 @@ async function perform(tree: Tree, job: HomeJob, file: string): Promise<Partial<
   try {
     const result = await (await import('./change.ts')).change(tree, store, job, file)
     // The change is made, also if the home cannot be listed again.
-    return { ...result, ...(!job.isPreview && (await perform(tree, { kind: 'read' }, file).catch(() => ({})))) }
+    const read = { kind: 'read', games: job.games } as const
+    return { ...result, ...(!job.isPreview && (await perform(tree, read, file).catch(() => ({})))) }
   } finally {
     // This does not alter the outcome.
     const cleanUp = recover(tree, store).then(async () => await sweep(tree, store))

@@ -2,8 +2,8 @@
 // Tells a runner that its room is a library's session.
 
 import type { Environment } from '@nestri/protocol'
-import { savesLimits } from '@nestri/protocol/library'
-import type { SavesLimits } from '@nestri/protocol/library'
+import { gameIdentity, savesLimits } from '@nestri/protocol/library'
+import type { GameIdentity, SavesLimits } from '@nestri/protocol/library'
 import * as v from 'valibot'
 
 /** Without `NESTRI_`: images of earlier releases refuse such names if they do not know them. */
@@ -17,6 +17,10 @@ export interface SavesSession {
   copiedBy: 'launcher' | 'runner'
   /** Missing unless the host has set them. */
   savesLimits?: SavesLimits | undefined
+  /** Of a PC game, for a runner that finds its saves itself. */
+  identity?: GameIdentity | undefined
+  /** The name of the game's Wine prefix, once that is known. Without it, the prefix is named after the game's folder. */
+  prefix?: string | undefined
 }
 
 const schema = v.pipe(
@@ -28,6 +32,8 @@ const schema = v.pipe(
     fresh: v.boolean(),
     copiedBy: v.picklist(['launcher', 'runner']),
     savesLimits: v.optional(savesLimits),
+    identity: v.optional(gameIdentity),
+    prefix: v.optional(v.string()),
   }),
 )
 

@@ -49,9 +49,16 @@ export function sandboxViews(accounts: Accounts, { games }: Facts): SandboxedGam
 }
 
 function foundView({ shared }: Accounts, game: Game): FoundView {
-  const { id, source = '', sandbox } = game
+  const { id, source = '', sandbox, mayBe } = game
   const groups = [...(audienceOf({ shared }, game) ?? shared[id] ?? [])]
-  return { ...gameView(game), source, isShared: id in shared, groups, ...(sandbox && { sandbox }) }
+  return {
+    ...gameView(game),
+    source,
+    isShared: id in shared,
+    groups,
+    ...(sandbox && { sandbox }),
+    ...(mayBe && { mayBe }),
+  }
 }
 
 function gameView(game: Game): GameView {

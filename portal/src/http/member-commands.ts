@@ -276,6 +276,11 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     if (changed === undefined) throw refusal('the file has changed again, or is gone')
     return { target: changed.path, after: async () => await sandbox?.confirm(file) }
   },
+  'confirm-same-game': ({ game }, { facts, backend }) => {
+    const { mayBe } = foundGame(facts, game)
+    if (mayBe === undefined) throw refusal('the earlier game is back, or this one has been shared as a new game')
+    return { target: `${game}: ${mayBe}`, after: async () => await backend.sandbox?.confirmSameGame(game) }
+  },
 }
 
 function nameGames(games: readonly string[]): string {

@@ -83,6 +83,7 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'list-saves': [PLAYERS, {}, 'ok'],
   'read-saves': [PLAYERS, { game: 'own' }, 'ERR_LIBRARY_STATE'],
   'restore-saves': [PLAYERS, { game: 'own', copy: 'unknown' }, 'ERR_LIBRARY_STATE'],
+  'attach-saves': [PLAYERS, { game: 'own', saves: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'read-job': [PLAYERS, { job: 'unknown' }, 'ERR_JOB_LOST'],
   'download-saves': [ACCOUNTS, { game: 'own' }, 'ERR_LIBRARY_STATE'],
   'saves-file': [ACCOUNTS, {}, 'ERR_JOB_LOST'],
@@ -126,6 +127,7 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'end-install': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'set-network': [HOSTS, { games: [], network: 'none' }, 'ok'],
   'confirm-file': [HOSTS, { file: 'unknown' }, 'ERR_LIBRARY_STATE'],
+  'confirm-same-game': [HOSTS, { game: 'unknown' }, 'ERR_NO_GAME'],
 }
 
 function gatewayOf(site: Site): Client {

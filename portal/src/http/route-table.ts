@@ -107,6 +107,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'list-saves': post('player', 'commands'),
   'read-saves': post('player', 'requests for saved games'),
   'restore-saves': post('player', 'requests for saved games'),
+  'attach-saves': post('player', 'requests for saved games'),
   'read-job': post('player', 'unlimited', { isQuiet: true }),
   'download-saves': post('account', 'requests for saved games'),
   'saves-file': get('account', 'requests for saved games'),
@@ -151,6 +152,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'end-install': post('host', 'unlimited'),
   'set-network': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'confirm-file': post('host', 'unlimited'),
+  'confirm-same-game': post('host', 'unlimited'),
 }
 
 export function needsSignIn({ caller }: Route): boolean {

@@ -42,6 +42,11 @@ export const SAVES_HANDLERS: Handlers<OwnCommand> = {
     const job: HomeJob = isOneGame ? { kind: 'restore-game', game, ...fields } : { kind: 'restore', ...fields }
     return await order(context, 'restore-saves', game, job)
   },
+  'attach-saves': async ({ game, saves }, context) => {
+    const { isEmulated, hasPrefix = false, title } = gameOf(context, game)
+    if (isEmulated === true) throw refusal(`${title} is an emulated game, so it cannot use the saves of a PC game`)
+    return await order(context, 'attach-saves', game, { kind: 'attach', game, saves, hasPrefix, games: [] })
+  },
   'read-job': async ({ job }, { savesJobs, exchange }) => {
     const result = await savesJobs.poll(savesJobs.find(job, exchange.actor))
     return result === undefined ? {} : { result }
@@ -106,7 +111,9 @@ async function order(
   const work: JobRequest['work'] = async (file, signal, confirms) => {
     requireOwner(context, home)
     const limits = limitsOf(context)
-    const whole = { ...job, limits, ...(confirms !== undefined && { confirms, isPreview: false }) }
+    // Saves of a game that this person cannot see at present are not unused.
+    const games = [...context.library.facts().games.keys()]
+    const whole = { ...job, limits, games, ...(confirms !== undefined && { confirms, isPreview: false }) }
     if (transfer?.kind === 'upload' || (await context.backend.homes()).includes(home))
       return await homeJobsOf(context).run({ home, game, job: whole, file, signal })
     if (job.kind === 'read') return { copies: [], ...(limits !== SAVES_LIMITS && { limits }) }

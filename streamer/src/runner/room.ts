@@ -189,8 +189,17 @@ async function windowsOf(
   if (flavor !== 'windows' || !partsOf(settings).game) return undefined
   const own = gameEnv(env, mark, {})
   const gameFolder = workingDirectory && (gameStart('', workingDirectory, own['HOME'] ?? '').cwd ?? '')
-  const game = sessionIn(env)?.game
-  return await prepareWindows({ command, gameFolder, game, env: own, gpu: chosen.gpu, signal, homeLost })
+  const { game, prefix } = sessionIn(env) ?? {}
+  return await prepareWindows({
+    command,
+    gameFolder,
+    game,
+    prefixName: prefix,
+    env: own,
+    gpu: chosen.gpu,
+    signal,
+    homeLost,
+  })
 }
 
 /** Tells that a step is ready once: the streamer says so itself, each time that its relay is back. */

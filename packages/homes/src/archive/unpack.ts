@@ -49,7 +49,9 @@ export async function unpack(
   const moved = <T extends { path: string }>(items: T[]): T[] =>
     items.map((item) => ({ ...item, stamp: '', path: item.path.replace(GAME_IN_PATH, (id) => ids.get(id) ?? id) }))
   const layered = new Set(
-    filesOf(entries).flatMap(({ path }) => /^layers\/([^/]+)\/files\//.exec(asLayerPath(path))?.[1] ?? []),
+    filesOf(entries)
+      .filter(({ path }) => !isRecord(path))
+      .flatMap(({ path }) => /^layers\/([^/]+)\/files\//.exec(asLayerPath(path))?.[1] ?? []),
   )
   const notes = [...layered]
     .filter((id) => !ids.has(id))

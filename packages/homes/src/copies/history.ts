@@ -67,7 +67,9 @@ export function withCopy(history: History, copy: StoredCopy, games: readonly str
   const played = union(replaced, same?.played ?? [])
   const copies =
     same !== undefined && !isSession
-      ? history.copies.map((one) => (one === same ? { ...one, played, affects: [] } : one))
+      ? history.copies.map((one) =>
+          one === same ? { ...one, played, affects: [], isBeforeAttach: copy.isBeforeAttach } : one,
+        )
       : [{ ...copy, played }, ...history.copies.filter((one) => one !== same)]
   const inPlace = isSession ? union(games, recent) : recent.filter((game) => !replaced.includes(game))
   return affecting({ ...history, copies: copies.slice(0, MAX_COPIES), played: inPlace }, games)

@@ -11,6 +11,8 @@ export const STAGING_FOLDER = '.nestri-staging'
 export const UPLOADS_FOLDER = '.nestri-uploads'
 /** In a volume: what games have saved beside their files, laid out as the layers of one machine. */
 export const BESIDE_FOLDER = '.saved-beside'
+/** In a game's prefix, and in `files` of its layer or mirror: which game these saves belong to (ADR 61). */
+export const OWNER_FILE = '.nestri-game.json'
 /** In a pod: the host's version of a mirrored path is at that path below this folder. */
 export const ORIGINALS_FOLDER = '/.nestri-originals'
 
@@ -75,5 +77,6 @@ export function isLog(path: string): boolean {
 
 /** Whether a path is a record of ours that travels with the saves. It means nothing to a player. */
 export function isRecord(path: string): boolean {
+  if (path.endsWith(`/${OWNER_FILE}`)) return true
   return path.startsWith('home/.nestri-') && !path.startsWith(`home/${UPLOADS_FOLDER}`)
 }

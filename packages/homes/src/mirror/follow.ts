@@ -8,18 +8,18 @@ import type { Folder } from '../files/folder.ts'
 import { isMirrorPath, openMirrored, readDeleted, readRecord, writeDeleted, writeRecord } from './records.ts'
 
 /** Has a line for each of the game's folders at its last start, as in a layer of one machine. */
-const RECORD = 'folders'
+export const FOLDERS_FILE = 'folders'
 
 /**
  * Moves the saves into `folder`, unless that has some of the same names: then both stay where they are. A wider or narrower
  * folder finds them without a move. An interrupted move continues at the next call.
  */
 export async function followGame(store: Folder, folder: string): Promise<void> {
-  const earlier = readRecord(store, RECORD).split('\n').filter(isMirrorPath)
+  const earlier = readRecord(store, FOLDERS_FILE).split('\n').filter(isMirrorPath)
   const isRelated = earlier.some((one) => isWithin(folder, one) || isWithin(one, folder))
   const from = earlier.find((one) => basename(one) === basename(folder)) ?? earlier[0]
   if (!isRelated && from !== undefined) await move(store, from, folder)
-  await writeRecord(store, RECORD, folder)
+  await writeRecord(store, FOLDERS_FILE, folder)
 }
 
 /** Name by name, because the target is mounted. */

@@ -11,7 +11,7 @@ import { isSavedPath, MAX_LIST_BYTES } from '../files/snapshot.ts'
 /** The manifest's name is the mirror's state, so that the state can change on a full disk. */
 export const MANIFEST = { filling: 'filling.json', filled: 'filled.json', clearing: 'clearing.json' } as const
 /** In `files`, so that it is copied and restored with the saves. */
-const DELETED = '.nestri-deleted'
+export const DELETED = '.nestri-deleted'
 
 export type Mirrored = { type: 'folder'; path: string } | { type: 'link'; path: string; target: string } | MirroredFile
 

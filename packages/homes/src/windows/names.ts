@@ -3,6 +3,8 @@
 
 /** In a home: one Wine prefix for each game. */
 export const WINDOWS_GAMES_FOLDER = '.windows-games'
+/** In a prefix: the ids of the library's games that have used it. */
+export const PREFIX_USERS_FILE = 'nestri-prefix.json'
 /** In a game's folder: what its installers have written, as `drive_c` and `REGISTRY_CHANGES`. */
 export const SETUP_FOLDER = 'nestri-windows'
 /** In a prefix and in `SETUP_FOLDER`: how the machine's and the user's registry differ from what lies below them. */

@@ -269,6 +269,8 @@ export const hostCommands = {
   'set-network': v.object({ games: gameIds, network: v.picklist([...NETWORKS, 'default']) }),
   /** `file` is the id of a `ChangedFile`. */
   'confirm-file': v.object({ file: v.pipe(v.string(), v.maxLength(64)) }),
+  /** Says that a found game is the one that its `mayBe` names. */
+  'confirm-same-game': v.object({ game: v.pipe(v.string(), v.maxLength(64)) }),
 }
 
 type Schemas = typeof publicCommands &

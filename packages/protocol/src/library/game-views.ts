@@ -27,4 +27,6 @@ export interface FoundView extends GameView {
   sandbox?: SandboxView
   isShared: boolean
   groups: string[]
+  /** It may be a version of the PC game that was in the folder of this name. `confirm-same-game` says that it is. */
+  mayBe?: string
 }

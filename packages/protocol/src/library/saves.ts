@@ -59,6 +59,8 @@ export const savesCopy = v.object({
   game: shortId,
   /** The games whose saves may have changed since. */
   affects: v.array(shortId),
+  /** Unused saves were attached after it. `before` is then `upload`, because earlier releases know no other cause. */
+  isBeforeAttach: v.optional(v.boolean()),
 })
 export type SavesCopy = v.InferOutput<typeof savesCopy>
 
@@ -77,6 +79,17 @@ const changePreview = v.object({
 })
 export type ChangePreview = v.InferOutput<typeof changePreview>
 
+/** What a game that is not in the library any more has saved in its prefix, and beside its files. */
+const unusedSaves = v.object({
+  id: shortId,
+  /** Of that game's folder. */
+  name: v.string(),
+  files: amount,
+  bytes: amount,
+  savedAtUnixMs: amount,
+})
+export type UnusedSaves = v.InferOutput<typeof unusedSaves>
+
 export const homeJobResult = v.object({
   /** Newest first. */
   copies: v.array(savesCopy),
@@ -86,6 +99,8 @@ export const homeJobResult = v.object({
   failure: v.optional(v.string()),
   /** What a copy would hold now, or what the download holds. Missing after `measure` and a preview. */
   current: v.optional(contents),
+  /** Newest first. Missing if there are none, or the job has no `games`. */
+  unused: v.optional(v.array(unusedSaves)),
   /** After `measure`: the disk space of the home with its layers and copies. */
   diskBytes: v.optional(amount),
   /** Sentences about what a job has left out or removed. */
@@ -104,17 +119,29 @@ const limits = v.optional(savesLimits)
 const isPreview = v.optional(v.boolean())
 /** A preview's id. The job is refused if its outcome would be another. */
 const confirms = v.optional(shortId)
-const change = { limits, isPreview, confirms }
+/** The ids of all of the library's games. With them, the result lists the saves that none of them uses. */
+const games = v.optional(v.array(shortId))
+const change = { limits, isPreview, confirms, games }
+const gameId = v.pipe(shortId, v.regex(/^[a-z\d][a-z\d.-]*$/))
 
 export const homeJob = v.variant('kind', [
-  v.object({ kind: v.literal('read'), limits }),
+  v.object({ kind: v.literal('read'), limits, games }),
   v.object({ kind: v.literal('measure') }),
   v.object({ kind: v.literal('restore'), copy: shortId, ...change }),
   /** A kind of its own, so that the pod of an earlier release refuses it instead of restoring the whole home. */
   v.object({ kind: v.literal('restore-game'), game: shortId, copy: shortId, ...change }),
   v.object({ kind: v.literal('download'), titles, limits }),
   v.object({ kind: v.literal('upload'), titles, ...change }),
-  v.object({ kind: v.literal('upload-rom-save'), game: v.pipe(shortId, v.regex(/^[a-z\d][a-z\d.-]*$/)), ...change }),
+  v.object({ kind: v.literal('upload-rom-save'), game: gameId, ...change }),
+  /** Gives the unused `saves` to `game`. A Wine prefix goes only to a game that `hasPrefix`. */
+  v.object({
+    kind: v.literal('attach'),
+    ...change,
+    games: v.array(shortId),
+    game: gameId,
+    saves: shortId,
+    hasPrefix: v.boolean(),
+  }),
 ])
 export type HomeJob = v.InferOutput<typeof homeJob>
 
@@ -124,6 +151,8 @@ export const playerSavesCommands = {
   'read-saves': v.object({ game: shortId }),
   /** It restores the whole home, or with `isOneGame` only the saves of `game`. */
   'restore-saves': v.object({ game: shortId, copy: shortId, isOneGame: v.optional(v.boolean()), isPreview, confirms }),
+  /** Gives `game` the unused saves with that id. Its present ones become unused. */
+  'attach-saves': v.object({ game: shortId, saves: shortId }),
   /** Waits a few seconds for the job's result. It is refused with the job's error, if that has failed. */
   'read-job': v.object({ job: shortId }),
 }
@@ -162,7 +191,14 @@ export interface HomeView {
   diskBytes?: number
 }
 
-type JobCommand = 'read-saves' | 'restore-saves' | 'download-saves' | 'upload-saves' | 'measure-home' | 'delete-home'
+type JobCommand =
+  | 'read-saves'
+  | 'restore-saves'
+  | 'attach-saves'
+  | 'download-saves'
+  | 'upload-saves'
+  | 'measure-home'
+  | 'delete-home'
 
 export interface SavesResults extends Record<JobCommand, { job: string }> {
   /**

@@ -6,17 +6,20 @@ import { access, readFile, realpath, statfs } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import {
   adoptHome,
+  claimLayer,
+  claimPrefix,
   copyHome,
   lockHome,
   mirrorIn,
   recoverHome,
   requireSpaceToSave,
   scopeOf,
+  sessionEnv,
   sessionIn,
   volumePlaces,
 } from '@nestri/homes'
-import type { AdoptedHome, HomeLock } from '@nestri/homes'
-import { fromGameEnv } from '@nestri/protocol'
+import type { AdoptedHome, HomeLock, SavesSession } from '@nestri/homes'
+import { fromGameEnv, NestriError } from '@nestri/protocol'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { StepChange } from '../steps/step-change.ts'
@@ -59,19 +62,40 @@ export async function takeHome(options: RoomHomeOptions): Promise<HomeLock & Pic
   const adopted = await adoptHome(volumePlaces(folder), env)
   const session = sessionIn(env)
   // On one machine, the launcher makes the copy and checks the space.
-  if (session?.copiedBy === 'runner') {
-    const warning = await copyHome(volumePlaces(folder), session, held)
-    if (warning !== undefined) log.warn(warning)
-    // The check comes second, because copying may delete old copies and so free space.
-    requireSpaceToSave(await statfs(folder))
-  }
+  const savesEnv =
+    session?.copiedBy === 'runner' ? await prepareSaves(folder, session, { ...options, signal: held }) : {}
   const mirror = mirrorIn(env)
   // Rooms of other flavors keep the mirror that earlier releases gave them.
   const command = settings.flavor === 'windows' ? settings.launchCommand : []
   const ofMirror = { command, graceMs: (settings.graceSeconds ?? 0) * 1_000, signal: held, lost: lock.lost, log }
   if (mirror !== undefined) stack.use(await openMirror(folder, mirror, ofMirror))
   const taken = stack.move()
-  return { env: adopted.env, lost: lock.lost, [Symbol.asyncDispose]: async () => await taken.disposeAsync() }
+  return {
+    env: { ...adopted.env, ...savesEnv },
+    lost: lock.lost,
+    [Symbol.asyncDispose]: async () => await taken.disposeAsync(),
+  }
+}
+
+/** Finds and copies a session's saves. Returns the variables that name the game's prefix. */
+async function prepareSaves(
+  folder: string,
+  session: SavesSession,
+  { settings, signal, log }: RoomHomeOptions,
+): Promise<Record<string, string>> {
+  const places = volumePlaces(folder)
+  await claimLayer(places, session, signal).catch(explainFullHome)
+  const warning = await copyHome(places, session, signal)
+  if (warning !== undefined) log.warn(warning)
+  // The check comes second, because copying may delete old copies and so free space.
+  requireSpaceToSave(await statfs(folder))
+  if (settings.flavor !== 'windows') return {}
+  return sessionEnv({ ...session, prefix: await claimPrefix(places, session, signal).catch(explainFullHome) })
+}
+
+function explainFullHome(error: unknown): never {
+  const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')
+  throw isFull ? new NestriError('ERR_HOME_FULL', { free: '0 KiB' }) : error
 }
 
 async function folderToLock(mode: StreamSettings['homeLock'], env: Environment): Promise<string | undefined> {

@@ -42,6 +42,8 @@ export interface WindowsOptions {
   gameFolder: string
   /** The id of a library's game. */
   game: string | undefined
+  /** Set if the home has recorded which prefix is that game's. */
+  prefixName?: string | undefined
   /** The game's, without desktop and sound. */
   env: Variables
   gpu: DrawingGpu | undefined
@@ -64,7 +66,7 @@ export async function prepareWindows(options: WindowsOptions): Promise<WindowsLa
   const { command, gameFolder, game, env, signal, homeLost } = options
   const word = wineOf(command)
   const wine = requireWine(word.includes('/') ? resolve(gameFolder, word) : word, env)
-  const prefix = join(env['HOME'] ?? '', WINDOWS_GAMES_FOLDER, prefixName(command, gameFolder))
+  const prefix = join(env['HOME'] ?? '', WINDOWS_GAMES_FOLDER, options.prefixName ?? prefixName(command, gameFolder))
   const requireFree = async (until: AbortSignal): Promise<void> =>
     await requireFreePrefix(['wine'], { WINEPREFIX: prefix }, until)
   await requireFree(signal)

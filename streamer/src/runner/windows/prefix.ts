@@ -8,6 +8,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import {
   addRegistryChanges,
   isWholeRegistry,
+  PREFIX_USERS_FILE,
   registryChanges,
   registryKey,
   SETUP_FOLDER,
@@ -20,8 +21,6 @@ import { GAME_LINK } from './wine-command.ts'
 import type { PrefixPlaces } from './wine-command.ts'
 
 const HIVES = ['system', 'user']
-/** Lists the ids of the library's games that have used the prefix. */
-const RECORD = 'nestri-prefix.json'
 /** Games tie saves to this key's MachineGuid, and each template has another. */
 const MACHINE_KEY = String.raw`Software\\Microsoft\\Cryptography`
 /** What Wine and we make anew, and the drafts that a kill leaves. */
@@ -74,7 +73,7 @@ export function closePrefix(options: PrefixOptions): void {
 export function followGame(prefix: string, game: string): void {
   const parent = dirname(prefix)
   fs.mkdirSync(parent, { recursive: true })
-  const gamesOf = (folder: string): string[] => readText(join(folder, RECORD)).match(/[\w.-]+/g) ?? []
+  const gamesOf = (folder: string): string[] => readText(join(folder, PREFIX_USERS_FILE)).match(/[\w.-]+/g) ?? []
   const others = fs.existsSync(prefix) ? [] : fs.readdirSync(parent).filter((name) => !name.endsWith('.part'))
   const earlier = others.map((name) => join(parent, name)).find((folder) => gamesOf(folder).includes(game))
   if (earlier !== undefined && gamesOf(earlier).length === 1) fs.renameSync(earlier, prefix)
@@ -83,10 +82,11 @@ export function followGame(prefix: string, game: string): void {
     fs.rmSync(draft, { recursive: true, force: true })
     fs.cpSync(earlier, draft, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true })
     fs.renameSync(draft, prefix)
-    replaceFileSync(join(earlier, RECORD), JSON.stringify(gamesOf(earlier).filter((one) => one !== game)))
+    replaceFileSync(join(earlier, PREFIX_USERS_FILE), JSON.stringify(gamesOf(earlier).filter((one) => one !== game)))
   }
   fs.mkdirSync(prefix, { recursive: true })
-  if (!gamesOf(prefix).includes(game)) replaceFileSync(join(prefix, RECORD), JSON.stringify([...gamesOf(prefix), game]))
+  if (!gamesOf(prefix).includes(game))
+    replaceFileSync(join(prefix, PREFIX_USERS_FILE), JSON.stringify([...gamesOf(prefix), game]))
 }
 
 function storeChanges(hive: string, present: string, options: PrefixOptions): void {

@@ -25,7 +25,7 @@ export function isProton(wine: string): boolean {
   return basename(wine) === 'umu-run'
 }
 
-/** The name of a game's prefix. A game's folder has the same name on one machine and on a cluster, and its id has not. */
+/** The name of a prefix that the home has not recorded for its game. A folder keeps its name on a cluster, and an id does not. */
 export function prefixName(command: readonly string[], gameFolder: string): string {
   const name = basename(gameFolder || (command[wineIndex(command) + 1] ?? '').replaceAll('\\', '/'))
   return ['', '.', '..'].includes(name) ? 'game' : name

@@ -9,6 +9,7 @@ import { counted } from '../../shared/text.ts'
 import { act } from '../data/portal.ts'
 import { Cover } from '../parts/art.tsx'
 import { Button, Search, Toggle } from '../parts/controls.tsx'
+import { Confirm } from '../parts/dialog.tsx'
 import { useGrowing } from '../parts/hooks.ts'
 import { Row, Section } from '../parts/page.tsx'
 import { SystemPicker } from '../parts/picker.tsx'
@@ -56,7 +57,9 @@ export function FoundGames({ games: known, host }: { games: FoundView[]; host: H
   const change = (part: Partial<FoundFilter>): void => setFilter({ ...filter, ...part })
   // "All" must not mean a part of the matches, or those of an earlier search.
   const all = isCurrent && count === games.length ? games : []
-  const [hidden, shared] = [all.filter(({ isShared }) => !isShared), all.filter(({ isShared }) => isShared)]
+  // A game in doubt may be a restricted one, so the host decides about it alone.
+  const hidden = all.filter(({ isShared, mayBe }) => !isShared && mayBe === undefined)
+  const shared = all.filter(({ isShared }) => isShared)
   const tools = (
     <>
       <p role="status">{counted(count, 'game')}</p>
@@ -124,16 +127,37 @@ function NewGames({ folders, known }: { folders: readonly string[]; known: Found
   )
 }
 
+function SameGameButton({ game: { id, title }, earlier }: { game: FoundView; earlier: string }): VNode {
+  return (
+    <Confirm
+      text="Same game"
+      question={`Is ${title} a new version of the earlier ${earlier}?`}
+      onConfirm={() => act('confirm-same-game', { game: id })}
+    >
+      That game's files are gone, and this folder has other files. As the same game, it gets that game's players,
+      network and saves. If it is another game, cancel and share it.
+    </Confirm>
+  )
+}
+
 function FoundRow({ game, onShare }: { game: FoundView; onShare: (games: FoundView[]) => void }): VNode {
-  const { title, system, source, isShared, groups, home, problem } = game
+  const { title, system, source, isShared, groups, home, problem, mayBe } = game
   const verb = isShared ? 'Hide' : 'Share'
   const audience = isShared ? `shared with ${groups.join(', ') || 'everybody'}` : 'hidden'
   return (
     <Row
       icon={<Cover game={game} />}
       title={title}
-      text={[system, source, audience, home === 'host' && 'no sandbox', problem && `cannot start: ${problem}`]}
+      text={[
+        system,
+        source,
+        audience,
+        home === 'host' && 'no sandbox',
+        mayBe && `may be a new version of the earlier ${mayBe}`,
+        problem && `cannot start: ${problem}`,
+      ]}
     >
+      {mayBe && <SameGameButton game={game} earlier={mayBe} />}
       <EditButton game={game} />
       <Button label={`${verb} ${title}`} onClick={() => (isShared ? hide : onShare)([game])}>
         {verb}

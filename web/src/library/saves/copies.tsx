@@ -41,7 +41,7 @@ export function Copies({ game, isOneGame, saves, titles, onRestore }: CopiesProp
     )
   const undone = copies.find(({ id }) => id === undo)
   return (
-    <Section title="Copies" tools={undone && button(undone, 'Undo', 'Undo your last upload or going back?')}>
+    <Section title="Copies" tools={undone && button(undone, 'Undo', 'Undo your last change to your saves?')}>
       <p>
         {isOneGame
           ? 'You can go back to before your last sessions of this game.'

@@ -15,6 +15,7 @@ import { Page, Row } from '../parts/page.tsx'
 import { Copies, LeftOutButton, sizeOf } from './copies.tsx'
 import { download, type Prepared, resultOf } from './jobs.ts'
 import { playedGames, type Titles } from './texts.ts'
+import { Unused } from './unused-saves.tsx'
 import { UploadButton } from './upload-button.tsx'
 
 /** Shows the home that the address selects. */
@@ -25,6 +26,7 @@ export function SavedGames({ state: { me, session }, games }: { state: LibrarySt
   const home = homes.find(({ name, games: ids }) => ids.includes(chosen) || name === query('home')) ?? homes[0]
   const ids = new Set(home?.games)
   const titles = new Map(games.filter(({ id }) => ids.has(id)).map(({ id, title }) => [id, title]))
+  const emulated = new Set(games.flatMap(({ id, isEmulated }) => (isEmulated ? id : [])))
   const isPlaying = session !== undefined && ids.has(session.game)
   const onlyTitle = value?.restoresOneGame ? titles.get(chosen) : undefined
   return (
@@ -46,6 +48,7 @@ export function SavedGames({ state: { me, session }, games }: { state: LibrarySt
           me={me}
           name={home.name}
           titles={titles}
+          pcTitles={new Map([...titles].filter(([id]) => !emulated.has(id)))}
           chosen={ids.has(chosen) ? chosen : undefined}
           isOneGame={onlyTitle !== undefined}
           isPlaying={isPlaying}
@@ -95,6 +98,8 @@ interface HomeProps {
   me: LibraryState['me']
   name: string
   titles: Titles
+  /** Those of the games that are not emulated. */
+  pcTitles: Titles
   chosen: string | undefined
   isOneGame: boolean
   isPlaying: boolean
@@ -134,6 +139,7 @@ function HomeSaves(props: HomeProps): VNode {
     run('Going back…', preview.kept.count > 0 ? 'Some of your saves are restored.' : 'Your saves are restored.', apply)
   useEffect(read, [])
   const isFree = !status.isBusy && !isPlaying
+  const runIfFree = isFree ? run : undefined
   return (
     <>
       <div class="stack">
@@ -143,21 +149,16 @@ function HomeSaves(props: HomeProps): VNode {
         {saves?.failure !== undefined && (
           <p class="callout">No copy was made before your last session: {saves.failure}.</p>
         )}
-        {saves && <Present {...props} game={game} saves={saves} run={isFree ? run : undefined} />}
+        {saves && <Present {...props} game={game} saves={saves} run={runIfFree} />}
         {!saves && isFree && (
           <div class="actions">
             <Button onClick={read}>Try again</Button>
           </div>
         )}
       </div>
+      <Unused {...props} saves={saves} run={runIfFree} />
       {saves && (
-        <Copies
-          game={game}
-          isOneGame={isOneGame}
-          saves={saves}
-          titles={titles}
-          onRestore={isFree ? restore : undefined}
-        />
+        <Copies game={game} isOneGame={isOneGame} saves={saves} titles={titles} onRestore={runIfFree && restore} />
       )}
     </>
   )

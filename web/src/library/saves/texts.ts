@@ -35,18 +35,32 @@ export function playedGames(copies: readonly Pick<SavesCopy, 'before' | 'game'>[
 }
 
 /** The copies that a game's page lists: those before its sessions, and before changes that have concerned it. */
-export function copiesOfGame<Copy extends Pick<SavesCopy, 'id' | 'before' | 'game' | 'affects'>>(
+export function copiesOfGame<Copy extends Pick<SavesCopy, 'id' | 'before' | 'game' | 'affects' | 'isBeforeAttach'>>(
   { copies, undo }: { copies: readonly Copy[]; undo?: string | undefined },
   game: string,
 ): Copy[] {
   // Equal saves are one copy, so the one for undo may have another game's name.
   const isOfWholeHome = (copy: Copy): boolean => copy.game === '' || (copy.id === undo && copy.before === 'session')
   const affects = (copy: Copy): boolean => copy.affects.includes(game) || copy.affects.includes(ANY_GAME)
-  return copies.filter((copy) => copy.game === game || (isOfWholeHome(copy) && affects(copy)))
+  // Attaching also changes saves that are no game's, so only the whole home can undo it.
+  return copies
+    .filter((copy) => copy.isBeforeAttach !== true)
+    .filter((copy) => copy.game === game || (isOfWholeHome(copy) && affects(copy)))
+}
+
+/** The games that match a search, as id and title. Those with a word of the saves' name come first. */
+export function attachTargets(titles: Titles, name: string, search: string): [string, string][] {
+  const wordsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
+  const words = new Set(wordsOf(name))
+  const score = (title: string): number => wordsOf(title).filter((word) => words.has(word)).length
+  return [...titles]
+    .filter(([, title]) => title.toLowerCase().includes(search.trim().toLowerCase()))
+    .sort(([, a], [, b]) => score(b) - score(a) || a.localeCompare(b))
 }
 
 /** Says when a copy was made, by what came after it. */
-export function copyTitle({ before, game }: SavesCopy, titles: Titles): string {
+export function copyTitle({ before, game, isBeforeAttach }: SavesCopy, titles: Titles): string {
+  if (isBeforeAttach === true) return 'Before you attached saves'
   if (before === 'session') return `Before you played ${titles.get(game) ?? 'another game'}`
   return before === 'restore' ? 'Before you went back' : 'Before your upload'
 }
