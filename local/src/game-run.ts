@@ -5,11 +5,11 @@
 import { EventEmitter } from 'node:events'
 import { join } from 'node:path'
 import type { Arguments } from '@nestri/cli'
-import { adoptHome, copyHome, recoverHome, sessionEnv, TEMPLATE_VARIABLE } from '@nestri/homes'
+import { adoptHome, claimLayer, claimPrefix, copyHome, recoverHome, sessionEnv, TEMPLATE_VARIABLE } from '@nestri/homes'
 import type { AdoptedHome } from '@nestri/homes'
 import { MAX_TRIAL_MS, PREPARING_WINDOWS, toGameEnv, TRYING_GPU } from '@nestri/protocol'
 import type { JoinResult, NestriRoom, RoomInfo } from '@nestri/protocol'
-import type { Wish } from '@nestri/protocol/library'
+import type { GameIdentity, Wish } from '@nestri/protocol/library'
 import { untilAborted } from '@nestri/runtime'
 import type { LaunchConfig } from './config.ts'
 import { homePlaces, openHome, openScratchHome } from './home.ts'
@@ -38,6 +38,8 @@ export interface GameRunOptions {
   home: { name: string } | { scratchFolder: string } | undefined
   /** Set for a library's session, before which a named home is copied. */
   wish?: Wish
+  /** Of a library's PC game. */
+  identity?: GameIdentity | undefined
   /** A game in the user's own home gets no sandbox. */
   sandbox: SandboxPolicy | undefined
   args: Arguments
@@ -187,14 +189,22 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
   }
 
   async #prepareSaves(name: string): Promise<void> {
-    const { wish, config, screen, signal } = this.#options
+    const { room, game, identity, wish, config, screen, signal } = this.#options
     const places = homePlaces(config.dataFolder, name)
     await recoverHome(places, signal)
     this.#identity = await adoptHome(places, config.env, this.#options.sandbox && gameAccount(config.env))
     if (wish === undefined) return
-    this.#savesEnv = sessionEnv({ game: wish.game, room: wish.room, fresh: wish.fresh === true, copiedBy: 'launcher' })
+    await claimLayer(places, { game, identity }, signal)
     const warning = await copyHome({ ...places, freeDisk: this.#options.args.limits['free-disk'] }, wish, signal)
     if (warning !== undefined) screen.status(`Warning for ${wish.person}: ${warning}`)
+    const prefix = room.spec.flavor === 'windows' ? await claimPrefix(places, { game, identity }, signal) : undefined
+    this.#savesEnv = sessionEnv({
+      game: wish.game,
+      room: wish.room,
+      fresh: wish.fresh === true,
+      copiedBy: 'launcher',
+      prefix,
+    })
   }
 
   async #untilLive(host: Host, watch: AbortController): Promise<void> {

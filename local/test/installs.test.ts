@@ -135,6 +135,7 @@ test('installing again replaces a game only after success and a confirmation, an
   host.put({ 'games/pc/Hunt/hunt.exe': EXE, 'games/pc/Hunt/broken.dat': 'old', 'games/pc/Hunt/cover.png': 'cover' })
   await host.catalog.scan()
   const [before, { id: game }] = [host.files, host.game('Hunt')]
+  host.share([game])
   const again = async (name: string, files: Record<string, string | Buffer>) =>
     await host.install({ path: host.zip(name, files), game, replaces: true, language: 'de' })
   assert.match((await again('manual.zip', { 'manual.pdf': 'a' })).problem ?? '', /no program/)

@@ -3,8 +3,8 @@
 
 import { readdir, realpath } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { findPcGames, hasChanged, pcRoom, readPcGame } from '@nestri/collections'
-import type { Found, PcFindings, PcGame, Places } from '@nestri/collections'
+import { findPcGames, fingerprint, hasChanged, pcRoom, readPcGame, Sampler } from '@nestri/collections'
+import type { Content, Found, PcFindings, PcGame, Places, Stamps } from '@nestri/collections'
 
 export const PC_SOURCE = 'PC games'
 export const PC_FOLDER = 'pc'
@@ -16,6 +16,8 @@ export interface PcFound extends Found {
   path: string
   /** The key of the game by which its launcher starts it. */
   launcherKey?: string
+  /** Its content during the search, and what that was read from. */
+  sampled: { content: Content; stamps: Stamps }
 }
 
 /** A launcher's game whose files are in `path`. */
@@ -43,6 +45,7 @@ export async function discoverPcGames(
 ): Promise<PcDiscovery> {
   const games = new Map<string, PcFound>()
   const folders = new Map<string, PcFindings>()
+  const sample = sampler(last)
   for (const folder of await pcFolders(places)) {
     const findings = await findPcGames(folder, { last: last?.folders.get(folder) })
     folders.set(folder, findings)
@@ -50,7 +53,7 @@ export async function discoverPcGames(
       // Some frontends keep DOS games in roms/pc.
       const isExcluded = /\/roms\/pc$/i.test(folder) && pc.launch === undefined && pc.candidates.length === 0
       const found = { source: PC_SOURCE, key: pc.folder, title: pc.title, isExcluded }
-      games.set(pc.folder, { ...found, ...startOf(pc), pc, path: join(folder, name) })
+      games.set(pc.folder, { ...found, ...startOf(pc), pc, path: join(folder, name), sampled: await sample(pc) })
     }
   }
   for (const { found, path } of installed) {
@@ -60,9 +63,18 @@ export async function discoverPcGames(
     if (pc === undefined || games.has(pc.folder) || (pc.launch === undefined && pc.candidates.length === 0)) continue
     const { source, key, title, description, cover, isExcluded } = found
     const own = { source, key: `${key}/folder`, launcherKey: key, title, description, cover, isExcluded }
-    games.set(pc.folder, { ...own, ...startOf(pc), pc, path })
+    games.set(pc.folder, { ...own, ...startOf(pc), pc, path, sampled: await sample(pc) })
   }
   return { games: [...games.values()], problems: [...folders.values()].flatMap(({ problems }) => problems), folders }
+}
+
+/** Returns a function that samples a game, unless nothing that its last samples were read from has changed. */
+function sampler(last: PcDiscovery | undefined): (game: PcGame) => Promise<PcFound['sampled']> {
+  const earlier = new Map(last?.games.map(({ pc, sampled }) => [pc.folder, sampled]))
+  return async ({ folder }) => {
+    const known = earlier.get(folder)
+    return known && !(await hasChanged(known.stamps)) ? known : await fingerprint(folder, new Sampler())
+  }
 }
 
 /** Only for telling whether another source runs the same. */

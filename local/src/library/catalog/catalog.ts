@@ -12,7 +12,7 @@ import type { Game } from '@nestri/portal'
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import type { NestriRoom } from '@nestri/protocol'
 import { HIGHEST_VIDEO, MAX_COVER_BYTES } from '@nestri/protocol/library'
-import type { ChangedFile, Wish } from '@nestri/protocol/library'
+import type { ChangedFile, GameIdentity, Wish } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
 import { fileProblem, logFailure, messageOf, printable } from '@nestri/runtime'
 import type { LaunchConfig } from '../../config.ts'
@@ -36,6 +36,7 @@ import type { FoundList, ListedRom } from '../games/found-list.ts'
 import { FoundRecords } from '../games/found-records.ts'
 import { GameFiles, IN_PC_GAME } from '../games/game-files.ts'
 import type { LocalGame } from '../games/game-files.ts'
+import { PcIdentities } from '../games/pc-identities.ts'
 import { PcPrograms } from '../games/pc-programs.ts'
 import type { ProgramPlaces } from '../games/program-settings.ts'
 import { markFolders, reviewLines, unsandboxedProblem } from '../sandboxes/game-trust.ts'
@@ -81,6 +82,7 @@ export class Catalog {
   readonly #args: Arguments
   readonly #config: LaunchConfig
   readonly #records: FoundRecords
+  readonly #identities: PcIdentities
   #byId = new Map<string, Entry>()
   #discovery: Discovery | undefined
   #sampler = new Sampler()
@@ -93,6 +95,7 @@ export class Catalog {
     this.#trust = new Trust(config.dataFolder)
     this.#files = new GameFiles(folder, args.file ?? folder, this.#trust)
     this.#records = new FoundRecords(config.dataFolder)
+    this.#identities = new PcIdentities(this.#records, (id) => sandboxes?.choices.networkOf(id) !== undefined)
     this.#args = args
     this.#config = config
     const inTurn = async <T>(task: () => Promise<T>): Promise<T> => await this.#inTurn(task)
@@ -173,8 +176,27 @@ export class Catalog {
     return source === 'Desktop' ? await showableIcon(coverFile, content, this.#config.path) : content
   }
 
-  /** A shared ROM may have been replaced by a restricted one since the last scan. Call this before `roomFor`. */
+  /** Gives a PC game the id of one that has gone: `earlierId`, or else the one that it may be. Refresh afterwards. */
+  async confirmSameGame(id: string, earlierId?: string): Promise<void> {
+    await this.#inTurn(async () => this.#identities.confirmSame(id, earlierId))
+  }
+
+  /** Undefined unless it is a PC game. */
+  identityOf(id: string): GameIdentity | undefined {
+    const others = [...this.#byId].flatMap(([other, entry]) => ('spec' in entry && !entry.isPcGame ? other : []))
+    return this.#identities.identityOf(id, others)
+  }
+
+  /**
+   * A shared game may have been replaced by a restricted one since the last scan. Call this before `roomFor`.
+   * @throws if a PC game's folder keeps changing
+   */
   async recheck(id: string): Promise<void> {
+    // The first scan may join a search that began before the change.
+    for (let scans = 0; !(await this.#identities.isIn(id, this.pcPrograms.games.get(id)?.folder)); scans++) {
+      if (scans === 2) throw new Error("the game's folder is being changed; try again when that is done")
+      await this.scan()
+    }
     await this.pcPrograms.recheck(id)
     const entry = this.#byId.get(id)
     const approved = entry && this.#records.approvals.get(entry.id)
@@ -234,14 +256,16 @@ export class Catalog {
     if (!this.#args.check)
       await logFailure(this.#trust.acceptDownloads(own.downloads), 'game files in pc need no confirmation yet')
     const discovery = this.#discovery
+    const pcIds = discovery && this.#identities.assign(discovery.pc.games)
     const found =
-      discovery === undefined
-        ? { games: [], roms: [], problems: [] }
-        : await listFound(discovery, own.games, this.#records, places)
+      discovery && pcIds
+        ? await listFound(discovery, own.games, { records: this.#records, pcIds }, places)
+        : { games: [], roms: [], problems: [] }
     this.#sampler = new Sampler(this.#sampler)
     const wasSharedEarlier = (id: string): boolean => this.sandboxes?.choices.wasSharedEarlier(id) === true
     await restrictRoms(found.roms, this.#records, { sampler: this.#sampler, wasSharedEarlier })
     const problems = [...own.problems, ...(discovery?.problems ?? []), ...found.problems, ...heldLines(found.roms)]
+    problems.push(...this.#identities.questions())
     const changed = own.changed.map(({ games, ...file }) => ({
       ...file,
       lines: games.flatMap((game) => reviewLines(game, places)),
@@ -286,10 +310,11 @@ export class Catalog {
     await this.pcPrograms.update(
       found.games.flatMap(({ id, found: one }) => (isPcFound(one) ? { id, found: one } : [])),
     )
+    const doubts = this.#identities.doubts()
     for (const { id, formerIds, problem, found: one } of found.games) {
       const own = this.pcPrograms.game(id, findings.places) ?? this.#gameOf(withNamedFiles(one, findings.places), id)
       const game = { ...own, problem: problem ?? own.problem }
-      await add(game, { ...(await this.#describe(game, findings)), formerIds })
+      await add(game, { ...(await this.#describe(game, findings)), formerIds, mayBe: doubts.get(id) })
     }
     const views = new RomViews(async (game) => await this.#describe(game, findings), this.sandboxes?.choices)
     for (const listed of found.roms) {

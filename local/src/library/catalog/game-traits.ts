@@ -13,6 +13,7 @@ type Traits = Pick<
   | 'hasFixedLayout'
   | 'isEmulated'
   | 'hasEmulatorMenu'
+  | 'hasPrefix'
   | 'gamepadPreset'
   | 'seats'
   | 'pauseSeconds'
@@ -31,6 +32,7 @@ export function gameTraits(spec: NestriGameSpec): Traits {
     hasFixedLayout: hasFixedLayout(spec, room),
     isEmulated: flavor === 'retroarch' && hasRom && spec.home.of === 'person',
     hasEmulatorMenu: runsRetroArch(room),
+    ...(flavor === 'windows' && { hasPrefix: true }),
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,
     pauseSeconds: pauseSecondsOf(session),

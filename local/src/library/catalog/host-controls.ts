@@ -36,6 +36,7 @@ function sandboxControls(catalog: Catalog, onChange: () => void): SandboxControl
   return {
     changedFiles: () => catalog.changedFiles,
     confirm: async (id) => await apply(async () => await catalog.confirm(id)),
+    confirmSameGame: async (game) => await apply(async () => await catalog.confirmSameGame(game)),
     setNetwork: async (games, network) => await apply(() => choices?.setNetwork(games, network)),
     onHidden: async (games) => await apply(() => choices?.onHidden(games)),
     onShared: async () => await apply(() => undefined),

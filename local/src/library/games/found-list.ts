@@ -3,15 +3,14 @@
 // ROM. A shared game is never taken from its players.
 
 import { existsSync } from 'node:fs'
-import { basename, resolve } from 'node:path'
-import { fingerprint, Sampler, SharedRoms, takeBreak } from '@nestri/collections'
-import type { Found, PcGame, Restriction, Rom } from '@nestri/collections'
+import { resolve } from 'node:path'
+import { SharedRoms, takeBreak } from '@nestri/collections'
+import type { Found, Restriction, Rom, Sampler } from '@nestri/collections'
 import { romFileOf } from '@nestri/protocol'
 import { sessionSpec } from '@nestri/room'
 import { findProgram } from '@nestri/runtime'
 import { flatpakApp, readCommandLine } from '../../discovery/command-line.ts'
 import type { Discovery } from '../../discovery/discover.ts'
-import { isPcFound } from '../../discovery/pc-games.ts'
 import { realOrSame } from '../../sandbox/paths.ts'
 import type { Places } from '../../sandbox/places.ts'
 import { launchCommand } from '../../terminal/summary.ts'
@@ -20,8 +19,6 @@ import type { Named } from './found-ids.ts'
 import type { FoundRecords } from './found-records.ts'
 import type { LocalGame } from './game-files.ts'
 
-/** A game that has not changed keeps its object from scan to scan. */
-const identities = new WeakMap<PcGame, string>()
 const WINDOW_OPTION = /^--?(f|fullscreen|windowed)$/
 
 export type ListedRom = Named & {
@@ -37,11 +34,11 @@ export interface FoundList {
   problems: string[]
 }
 
-/** Also brings the records up to date. */
+/** Also brings the records up to date. The PC games have their ids already. */
 export async function listFound(
   discovery: Discovery,
   own: readonly LocalGame[],
-  records: FoundRecords,
+  { records, pcIds }: { records: FoundRecords; pcIds: ReadonlyMap<Found, string> },
   places: Places & { hasSandbox: boolean },
 ): Promise<FoundList> {
   const ids = new FoundIds(records, discovery.games)
@@ -59,12 +56,10 @@ export async function listFound(
     await takeBreak()
     const { words, variables } = whatRuns(found.target ?? found.command, found.workingDirectory, places)
     const identity = [...words, ...variables].join('\n')
-    games.push({
-      ...ids.ofGame(found, isPcFound(found) ? await lastingIdentity(found.pc) : identity),
-      found,
-      words,
-      identity,
-    })
+    const pcId = pcIds.get(found)
+    const name =
+      pcId === undefined ? ids.ofGame(found, identity) : { id: pcId, formerIds: undefined, problem: undefined }
+    games.push({ ...name, found, words, identity })
   }
   const shared = games.filter(({ id }) => records.shared.has(id))
   const seen = new Set(shared.flatMap(({ identity, words }) => [identity, ...words.slice(1)]))
@@ -89,15 +84,6 @@ export async function listFound(
     seen.add(identity)
   }
   return list
-}
-
-/** A PC game keeps its id when its folder moves to another disk. Names alone would give it to a namesake, with its sharing. */
-async function lastingIdentity(game: PcGame): Promise<string> {
-  const read = async (): Promise<string | undefined> =>
-    (await fingerprint(game.folder, new Sampler())).content.samples[0]
-  const identity = identities.get(game) ?? `${basename(game.folder)} ${await read().catch(() => game.folder)}`
-  identities.set(game, identity)
-  return identity
 }
 
 /** A game's own folder replaces its start through Heroic, unless the host has ever shared that. */

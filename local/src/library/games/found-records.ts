@@ -3,8 +3,8 @@
 
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { PROGRAM_KINDS } from '@nestri/collections'
-import type { Approval } from '@nestri/collections'
+import { pcRecord, PROGRAM_KINDS } from '@nestri/collections'
+import type { Approval, PcRecord as PcIdentity } from '@nestri/collections'
 import { EXIT_CONFIG, ExitError, makeFolder, replaceFile } from '@nestri/runtime'
 import * as v from 'valibot'
 import { unlessMissing } from '../storage/reserved-file.ts'
@@ -52,6 +52,8 @@ const approval = v.object({
   folderDigest: v.optional(v.string()),
   missingDigest: v.string(),
   isHeld: v.optional(v.boolean()),
+  kept: v.optional(v.object({ groups: v.array(v.string()), sharedWith: v.array(v.string()) })),
+  isPassedOn: v.optional(v.boolean()),
 })
 const stored = v.object({
   version: v.literal(1),
@@ -61,6 +63,7 @@ const stored = v.object({
   removedPrograms: v.optional(v.array(program), []),
   pcGames: v.optional(v.record(v.string(), pcGame), {}),
   approvals: v.optional(v.record(v.string(), approval), {}),
+  pcIdentities: v.optional(v.array(pcRecord), []),
 })
 const accounts = v.object({ shared: v.record(v.string(), v.array(v.string())) })
 
@@ -78,6 +81,8 @@ export class FoundRecords {
   removedPrograms: readonly ProgramRecord[] = []
   /** By id. */
   pcGames: Readonly<Record<string, PcRecord>> = {}
+  /** Of every PC game that is there, and of those that have gone after they were used. */
+  pcIdentities: readonly PcIdentity[] = []
   /** By the id of a shared ROM. */
   approvals: Map<string, Approval> = new Map()
   /** By id. */
@@ -123,6 +128,7 @@ export class FoundRecords {
     this.programs = read.output.programs
     this.removedPrograms = read.output.removedPrograms
     this.pcGames = read.output.pcGames
+    this.pcIdentities = read.output.pcIdentities
     this.approvals = new Map(Object.entries(read.output.approvals))
     this.games = new Map(Object.entries(read.output.games))
     this.#stored = this.#text({})
@@ -152,6 +158,7 @@ export class FoundRecords {
       ...(removedPrograms.length > 0 && { removedPrograms }),
       ...(Object.keys(pcGames).length > 0 && { pcGames }),
       ...(this.approvals.size > 0 && { approvals: Object.fromEntries(this.approvals) }),
+      ...(this.pcIdentities.length > 0 && { pcIdentities: this.pcIdentities }),
     })
   }
 }

@@ -127,6 +127,13 @@ export class Installs implements InstallControls, AsyncDisposable {
     // The first may join a search that began before the change.
     await scan()
     await scan()
-    return [...catalog.pcPrograms.games].find(([, game]) => game.folder === folder)?.[0]
+    const listed = (): string | undefined =>
+      [...catalog.pcPrograms.games].find(([, game]) => game.folder === folder)?.[0]
+    const found = listed()
+    if (id === undefined || found === undefined || found === id) return found
+    // No sample is left, but the host has chosen this game for the installation.
+    await catalog.confirmSameGame(found, id)
+    await scan()
+    return listed()
   }
 }

@@ -108,6 +108,7 @@ export class SessionRun {
       room: await withMissingRoms(room, game, homePlaces(config.dataFolder, wish.home).home),
       wish,
       game: game.id,
+      identity: catalog.identityOf(game.id),
       home,
       sandbox,
       args,

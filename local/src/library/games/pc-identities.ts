@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives each PC game the id under which its content is known. Sharing, network, settings and saves all follow that id
+// (ADR 61).
+
+import {
+  asSameGame,
+  fingerprint,
+  identifyPcGames,
+  identityOf,
+  matchFolders,
+  pcFolder,
+  Sampler,
+} from '@nestri/collections'
+import type { PcRecord } from '@nestri/collections'
+import { withOtherGames } from '@nestri/protocol/library'
+import type { GameIdentity } from '@nestri/protocol/library'
+import type { PcFound } from '../../discovery/pc-games.ts'
+import { foundId } from './found-game.ts'
+import type { FoundRecords } from './found-records.ts'
+
+/** Release 0.3.0 recorded a PC game by its folder's name and first sample. */
+const RELEASED_IDENTITY = /^([^/\n]+) ([\w-]{8})$/
+
+export class PcIdentities {
+  readonly #records: FoundRecords
+  readonly #hasNetwork: (id: string) => boolean
+
+  /** @param hasNetwork whether the host has chosen a network for a game */
+  constructor(records: FoundRecords, hasNetwork: (id: string) => boolean) {
+    this.#records = records
+    this.#hasNetwork = hasNetwork
+  }
+
+  /** Brings the records up to date with a search, and returns the id of each of its games. */
+  assign(games: readonly PcFound[]): Map<PcFound, string> {
+    const sources = new Map(
+      games.map(({ pc, sampled, key, source }) => [pcFolder(pc.folder, sampled.content, key), source]),
+    )
+    const known = [...this.#records.pcIdentities, ...this.#takeReleased()].map((record) => this.#withUse(record))
+    const next = identifyPcGames(known, [...sources.keys()], (place, folder) =>
+      foundId(sources.get(folder) ?? '', place),
+    )
+    this.#records.pcIdentities = next.map((record) => this.#withUse(record))
+    return new Map(games.map((game, at) => [game, next[at]?.id ?? '']))
+  }
+
+  /** By id: the folder's name of the game that has gone, and that each game in doubt may be. */
+  doubts(): Map<string, string> {
+    const names = new Map(this.#records.pcIdentities.map(({ id, name }) => [id, name]))
+    return new Map(this.#records.pcIdentities.flatMap(({ id, mayBe }) => (mayBe ? [[id, names.get(mayBe) ?? '']] : [])))
+  }
+
+  /** Tells the host that players may have lost a game. */
+  questions(): string[] {
+    const doubts = this.doubts()
+    return this.#records.pcIdentities
+      .filter(({ mayBe }) => this.#records.shared.has(mayBe ?? ''))
+      .map(
+        ({ id, name }) =>
+          `${name} is held back, because its files differ from those of the shared game ${doubts.get(id)}, which is gone. Under Host → Games, choose Same game, or share it as a new one`,
+      )
+  }
+
+  /** The game `id` continues one that has gone: `earlierId`, or else the one that it may be. */
+  confirmSame(id: string, earlierId: string | undefined = this.#find(id)?.mayBe): void {
+    this.#records.pcIdentities = asSameGame(this.#records.pcIdentities, id, earlierId)
+  }
+
+  /** Whether a search would find the game in this folder now. True without a folder, as for a ROM. */
+  async isIn(id: string, path: string | undefined): Promise<boolean> {
+    if (path === undefined) return true
+    const { content } = await fingerprint(path, new Sampler())
+    const folder = pcFolder(path, content, this.#find(id)?.place)
+    const records = this.#records.pcIdentities
+    const others = records.filter((record) => record.isGone !== true && record.id !== id)
+    return matchFolders(records, [folder, ...others]).get(folder)?.id === id
+  }
+
+  /**
+   * Undefined unless it is a PC game.
+   * @param otherIds of the library's games without a record, whose saves it must not take
+   */
+  identityOf(id: string, otherIds: readonly string[]): GameIdentity | undefined {
+    const record = this.#find(id)
+    if (record === undefined) return undefined
+    const { gone = [], present = [] } = Object.groupBy(this.#records.pcIdentities, ({ isGone }) =>
+      isGone ? 'gone' : 'present',
+    )
+    const own = identityOf(record, gone)
+    return withOtherGames(
+      { ...own, others: [...own.others, ...otherIds] },
+      present.filter((one) => one !== record),
+    )
+  }
+
+  #find(id: string): PcRecord | undefined {
+    return this.#records.pcIdentities.find((record) => record.id === id)
+  }
+
+  /** A host who shares a game in doubt has decided that it is a new one. */
+  #withUse(record: PcRecord): PcRecord {
+    const { mentioned, shared, pcGames } = this.#records
+    const { id } = record
+    const isUsed = record.isUsed === true || mentioned.has(id) || id in pcGames || this.#hasNetwork(id)
+    return { ...record, isUsed: isUsed || undefined, mayBe: shared.has(id) ? undefined : record.mayBe }
+  }
+
+  #takeReleased(): PcRecord[] {
+    const { games } = this.#records
+    return [...games].flatMap(([id, { identity, key, system }]) => {
+      const [, name, whole = ''] = RELEASED_IDENTITY.exec(identity) ?? []
+      if (name === undefined || system !== undefined || !/^\/|\/folder$/.test(key)) return []
+      games.delete(id)
+      const content = { name, samples: [whole], earlier: [] }
+      return { id, place: key, ...content, inodes: [], firstName: name, isUsed: true, isUnverified: true }
+    })
+  }
+}
