@@ -12,7 +12,7 @@ import type { Page } from 'playwright-core'
 import { openSuite, step } from '../support/cluster/suite.ts'
 import { LIBRARY_NAMESPACE } from '../support/library/cluster.ts'
 import { installInStream } from '../support/library/installs.ts'
-import { inspect, newFriend, sees, urlOf } from '../support/library/pages.ts'
+import { inspect, newFriend, sees, until, urlOf } from '../support/library/pages.ts'
 import { downloadFile, uploadFile } from '../support/library/saves-journey.ts'
 import { openPcCluster, type PcCluster } from '../support/pc/cluster.ts'
 import { buildInstallers, buildProbe, putGame } from '../support/pc/games.ts'
@@ -85,6 +85,34 @@ step("the friend's saves arrive in all four places, and survive the patch", asyn
   await start(ada, 'Probe')
   await probeShows(ada, { isInstalled: true, isPatched: true, saves: [2, 2, 2, 2] })
   await end(site, ada)
+})
+
+step("the friend's saves follow a renamed folder, and the games into another collection", async () => {
+  const { site, pc } = cluster
+  const { kubectl } = suite
+  const list = [
+    'get',
+    'nestrigames',
+    '-n',
+    LIBRARY_NAMESPACE,
+    '-o',
+    'jsonpath={range .items[*]}{.metadata.name}{..workingDirectory} {end}',
+  ]
+  const loadsSaves = async (listed: RegExp): Promise<void> => {
+    await until(`${listed}`, async () => listed.test(await kubectl.run(list)), 150_000)
+    await start(ada, 'Probe')
+    await probeShows(ada, { isInstalled: true, saves: [2, 2, 2, 2] })
+    await end(site, ada)
+  }
+  fs.renameSync(join(pc, 'Probe'), join(pc, 'Renamed'))
+  await loadsSaves(/roms-\w+\/games\/pc\/Renamed/)
+  const { apiVersion, kind, spec } = JSON.parse(
+    await kubectl.run(['get', 'ncol/roms', '-n', LIBRARY_NAMESPACE, '-o', 'json']),
+  ) as Record<string, unknown>
+  await kubectl.run(['delete', 'ncol/roms', '-n', LIBRARY_NAMESPACE])
+  await until('the end of its games', async () => (await kubectl.run(list)) === '')
+  await kubectl.applyObjects(LIBRARY_NAMESPACE, { apiVersion, kind, metadata: { name: 'own' }, spec })
+  await loadsSaves(/own-\w+\/games\/pc\/Renamed/)
 })
 
 step('games in the usual layouts find their data', async () => {

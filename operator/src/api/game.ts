@@ -19,6 +19,8 @@ export const FRESH_LABEL = 'nestri.io/fresh'
 /** On a session: the host's limits for the copy before it, as JSON. */
 export const SAVES_LIMITS_ANNOTATION = 'nestri.io/saves-limits'
 
+/** On a collection's PC game and its sessions: how a home recognizes its saves, as JSON. */
+export const IDENTITY_ANNOTATION = 'nestri.io/identity'
 /** The entries of the portal's ConfigMap and Secrets. */
 export const PORTAL_FILES = { sessions: 'sessions.json', people: 'people.json', key: 'key.json' } as const
 

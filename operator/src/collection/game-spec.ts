@@ -38,7 +38,7 @@ const VIDEO_CHOICES = [
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** Favourites and copies of saves refer to this name, so the rule must not change. */
+/** Favourites and copies of saves refer to this name, so the rule must not change. A PC game keeps that of its first path. */
 export function gameName(collection: string, { path }: Pick<VolumeRom, 'path'>): string {
   return `${collection}-${hash('sha256', path).slice(0, 12)}`
 }

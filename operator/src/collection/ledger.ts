@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto'
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
+import { pcRecord } from '@nestri/collections'
 import * as v from 'valibot'
 import type { Collection } from '../api/collection.ts'
 import { MANAGED_BY } from '../api/labels.ts'
@@ -48,6 +49,8 @@ const ledger = v.object({
   gone: v.array(entry),
   /** Counts releases, so that an old annotation releases nothing again. */
   releases: v.number(),
+  /** The PC games of each collection that has had some. */
+  programs: v.optional(v.array(v.object({ collection: v.string(), games: v.array(pcRecord) }))),
 })
 
 export type Entry = v.InferOutput<typeof entry>

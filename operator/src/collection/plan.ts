@@ -4,7 +4,7 @@
 
 import { hash } from 'node:crypto'
 import { unusedLine, volumeRom } from '@nestri/collections'
-import type { Overrides, VolumeListing, VolumeRom } from '@nestri/collections'
+import type { PcRecord, VolumeListing, VolumeRom } from '@nestri/collections'
 import { sessionSpec } from '@nestri/room'
 import { parseAnnotation } from '../api/annotations.ts'
 import {
@@ -16,7 +16,7 @@ import {
   UNKNOWN_PLAYERS_ANNOTATION,
 } from '../api/collection.ts'
 import type { Collection } from '../api/collection.ts'
-import { GAMES } from '../api/game.ts'
+import { GAMES, IDENTITY_ANNOTATION } from '../api/game.ts'
 import type { Game } from '../api/game.ts'
 import type { Room } from '../api/room.ts'
 import type { Applied } from '../kube/contract.ts'
@@ -25,6 +25,8 @@ import { savesClaim } from '../room/children/references.ts'
 import { gameName, gameSpec, hasDefaultSeats } from './game-spec.ts'
 import { EMPTY_LEDGER } from './ledger.ts'
 import type { Ledger } from './ledger.ts'
+import { identifyGames } from './pc-identities.ts'
+import type { KnownGame, PcIdentities } from './pc-identities.ts'
 import { mayMount, withProgramsInDoubt } from './programs.ts'
 import { reviewScan } from './review.ts'
 import type { Review } from './review.ts'
@@ -73,31 +75,65 @@ export function planGames(input: PlanInput): Plan {
   const own = games.filter(isOwn)
   const rules = new CollectionRules(collection, input.collections)
   const stored = own.flatMap((game) => storedRom(game) ?? [])
-  const review = reviewScan({ rules, ledger, stored, listing: listing && !isEmpty(listing) ? listing : undefined })
+  const scan = { rules, ledger, listing: listing && !isEmpty(listing) ? listing : undefined }
+  const review = reviewScan({ ...scan, stored })
+  const pc = identifyGames({ ...scan, live: pcGamesByPath(own) })
+  const isHeld = (rom: VolumeRom): boolean => review.held.has(rom.path) || waitsForName(rom, pc, listing)
   const { roms, leftOut, problems } = selectRoms({
     stored,
     listing,
-    isOffered: (rom) => !review.held.has(rom.path) && rules.audienceOf(rom) !== null && mayMount(rom, rules, listing),
+    isOffered: (rom) => !isHeld(rom) && rules.audienceOf(rom) !== null && mayMount(rom, rules, listing),
     otherGames: games.length - own.length,
   })
   const writer = roms.some(({ isExtraCore, pc }) => isExtraCore || pc) ? writerOf(input) : undefined
   const byName = new Map(games.map((game) => [game.metadata.name, game]))
   const [unwanted, write, stuck] = [new Set(own), [] as GameWrite[], [] as VolumeRom[]]
   for (const rom of roms) {
-    const live = byName.get(gameName(name, rom))
+    const known = knownAs(rom, name, pc)
+    const live = byName.get(known.name)
     if (live !== undefined && !unwanted.delete(live)) continue
     const problem = refusalOf(rom, collection, writer) ?? rom.problem
     if (problem !== undefined) stuck.push({ ...rom, problem, ...(problem !== rom.problem && { pc: undefined }) })
-    write.push(...writesOf(rom, renderGame(collection, rom, problem, rules.overrides), live, input))
+    write.push(...writesOf(rom, renderGame(rules, rom, problem, known), live, input))
   }
   write.sort((a, b) => Number(b.hasChanged) - Number(a.hasChanged) || Number(a.isNew) - Number(b.isNew))
   // The scanner takes inner folders for overrides.
   const ofInner = new Set(rules.inner.map(({ path }) => unusedLine(path)))
   const lines = problems
     .filter((line) => !ofInner.has(line))
-    .toSpliced(leftOut > 0 ? 1 : 0, 0, ...review.problems, ...problemLines(stuck))
-  const { heldBack, ledger: next } = review
+    .toSpliced(leftOut > 0 ? 1 : 0, 0, ...review.problems, ...pc.problems, ...problemLines(stuck))
+  const heldBack = review.heldBack ?? pc.heldBack
+  const next = withPrograms(
+    review.ledger,
+    name,
+    pc.recordsWith(new Set(roms.flatMap((rom) => (rom.pc?.launch ? rom.path : [])))),
+  )
   return { remove: [...unwanted], write, games: own.length, leftOut, heldBack, ledger: next, problems: lines }
+}
+
+function pcGamesByPath(games: readonly Game[]): Map<string, Game> {
+  const roms = games.map((game) => ({ game, rom: storedRom(game) }))
+  return new Map(roms.flatMap(({ game, rom }) => (rom?.pc === undefined ? [] : [[rom.path, game]])))
+}
+
+function knownAs(rom: VolumeRom, collection: string, pc: PcIdentities): KnownGame {
+  return (rom.pc && pc.games.get(rom.path)) ?? { name: gameName(collection, rom), identity: undefined, isHeld: false }
+}
+
+/** A new PC game is offered only once it is known which game it is, because its path may give it another's name. */
+function waitsForName(
+  { path, pc: isPcGame }: VolumeRom,
+  pc: PcIdentities,
+  listing: VolumeListing | undefined,
+): boolean {
+  return isPcGame !== undefined && (pc.games.get(path)?.isHeld ?? listing?.inventory !== undefined)
+}
+
+function withPrograms(ledger: Ledger, collection: string, games: PcRecord[]): Ledger {
+  const others = ledger.programs?.filter((one) => one.collection !== collection) ?? []
+  const programs = [...others, ...(games.length === 0 ? [] : [{ collection, games }])]
+  if (programs.length === 0 && ledger.programs === undefined) return ledger
+  return { ...ledger, programs: programs.sort((a, b) => a.collection.localeCompare(b.collection)) }
 }
 
 function writesOf(
@@ -115,20 +151,21 @@ function writesOf(
 }
 
 function renderGame(
-  collection: Collection,
+  { collection, overrides }: CollectionRules,
   rom: VolumeRom,
   problem: string | undefined,
-  overrides: Overrides,
+  { name, identity }: KnownGame,
 ): GameWrite['game'] {
   const spec = gameSpec(collection.spec, rom, overrides)
   const annotations = {
     [ROM_ANNOTATION]: JSON.stringify({ ...rom, description: undefined, coverVersion: undefined }),
+    ...(identity !== undefined && { [IDENTITY_ANNOTATION]: JSON.stringify(identity) }),
     ...(problem !== undefined && { [PROBLEM_ANNOTATION]: problem }),
     ...(hasDefaultSeats(collection.spec, rom, overrides) && { [UNKNOWN_PLAYERS_ANNOTATION]: 'true' }),
   }
   const digest = hash('sha256', JSON.stringify([spec, annotations])).slice(0, 16)
   const metadata = {
-    ...childMetadata(collection, gameName(collection.metadata.name, rom)),
+    ...childMetadata(collection, name),
     annotations: { ...annotations, [DIGEST_ANNOTATION]: digest },
   }
   const game = { apiVersion: collection.apiVersion, kind: GAMES.kind, metadata, spec }

@@ -39,10 +39,10 @@ export class CollectionRules {
     return this.collection.metadata.name
   }
 
-  /** False if every ROM of the claim is for everybody, so that there is nothing to remember. */
+  /** False if the claim has only ROMs that are for everybody, so that there is nothing to remember. */
   get needsLedger(): boolean {
     const { spec } = this.collection
-    return this.ofClaim.length > 1 || [spec, ...spec.overrides].some(isRestriction)
+    return this.ofClaim.length > 1 || Boolean(spec.programsPath) || [spec, ...spec.overrides].some(isRestriction)
   }
 
   /** Null if the game is hidden, or mounts a file of an inner collection. */

@@ -31,6 +31,7 @@ import { gameAccepted } from './game-controller.ts'
 import { withHomeClass } from './home-room.ts'
 import { namedBy } from './informers.ts'
 import type { LibraryOptions } from './informers.ts'
+import { identityAnnotations } from './session-identity.ts'
 
 const RETRY = { requeueAfterMs: 5_000 }
 
@@ -180,11 +181,15 @@ async function create(
     [PERSON_LABEL]: wish.person,
     ...(wish.fresh && { [FRESH_LABEL]: 'true' }),
   }
-  const limits = wish.savesLimits && { annotations: { [SAVES_LIMITS_ANNOTATION]: JSON.stringify(wish.savesLimits) } }
+  const annotations = {
+    ...(wish.savesLimits && { [SAVES_LIMITS_ANNOTATION]: JSON.stringify(wish.savesLimits) }),
+    ...identityAnnotations(game, informers.games.list()),
+  }
+  const annotated = Object.keys(annotations).length > 0 && { annotations }
   const room = {
     apiVersion: NESTRI_ROOM_API_VERSION,
     kind: 'NestriRoom',
-    metadata: { namespace, name: wish.room, labels, ...limits, ownerReferences: [relayOwner(relay)] },
+    metadata: { namespace, name: wish.room, labels, ...annotated, ownerReferences: [relayOwner(relay)] },
     spec: { ...sessionSpec(withHomeClass(game.spec, relay), wish), relayRef: { name } },
   }
   return await client.create(ROOMS, room, signal)

@@ -142,7 +142,8 @@ function withDefaults(game: Game): Game {
   return { ...game, spec: { ...game.spec, home: NESTRI_GAME_DEFAULT_SPEC.home, room: { ...game.spec.room, storage } } }
 }
 
-function viewersOf({ metadata, spec: { title, groups } }: Game): string[] {
+/** Those of `PEOPLE` who see a game. */
+export function viewersOf({ metadata, spec: { title, groups } }: Game): string[] {
   const game = { id: metadata.name, title, groups, seats: 1, home: { of: 'person' as const } }
   return Object.keys(PEOPLE).filter((name) =>
     maySee({ shared: {} }, { role: 'player', groups: PEOPLE[name] ?? [] }, game),

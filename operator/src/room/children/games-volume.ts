@@ -5,13 +5,13 @@
 import { posix } from 'node:path'
 import { mirrorEnv, mirrorPath, ORIGINALS_FOLDER } from '@nestri/homes'
 import type { MirrorSettings } from '@nestri/homes'
-import { GAME_LABEL } from '../../api/game.ts'
+import { GAME_LABEL, IDENTITY_ANNOTATION } from '../../api/game.ts'
 import type { Room } from '../../api/room.ts'
 import type { RoomConfig } from '../state/config.ts'
 import { isEnforced } from '../state/confinement.ts'
 import { mirroredFolder, visiblePaths, volumeRoot } from '../state/game-files.ts'
 import { PREPARE_CONTAINER } from '../state/observed.ts'
-import { MIRROR_MODULE, PREPARE_SCRIPT } from './prepare-script.ts'
+import { MIRROR_MODULE, PREPARE_SCRIPT, REFUSE_LINKS } from './prepare-script.ts'
 
 const DEFAULT_MIRROR_MIB = 256
 /** Apart from the games volume, which a room may mount inside its home or around it. */
@@ -73,7 +73,11 @@ function asOriginal(mount: Mount): Mount {
 }
 
 /** It sees the whole volume, so it gets none of the game's variables and runs nothing from the home. */
-function prepare({ spec }: Room, required: readonly string[], mirror?: MirrorSettings): GamesVolume['prepare'] {
+function prepare(
+  { spec, metadata }: Room,
+  required: readonly string[],
+  mirror?: MirrorSettings,
+): GamesVolume['prepare'] {
   const whole = { name: 'library', mountPath: volumeRoot(spec), readOnly: true }
   const env = {
     CLAIM: spec.storage.library.existingClaim,
@@ -85,9 +89,10 @@ function prepare({ spec }: Room, required: readonly string[], mirror?: MirrorSet
       MODULE: MIRROR_MODULE,
     }),
   }
+  const isPcGame = metadata.annotations?.[IDENTITY_ANNOTATION] !== undefined
   return {
     name: PREPARE_CONTAINER,
-    command: ['/bin/sh', '-c', PREPARE_SCRIPT, 'sh', ...required].map(literal),
+    command: ['/bin/sh', '-c', (isPcGame ? REFUSE_LINKS : '') + PREPARE_SCRIPT, 'sh', ...required].map(literal),
     env: Object.entries(env).map(([name, value]) => ({ name, value: literal(value) })),
     volumeMounts: mirror === undefined ? [whole] : [whole, asOriginal(whole), { name: 'home', mountPath: INIT_HOME }],
   }

@@ -4,9 +4,9 @@
 
 import { sessionEnv } from '@nestri/homes'
 import { NESTRI_ROOM_DEFAULT_SPEC, toStreamerEnv } from '@nestri/protocol'
-import { savesLimits } from '@nestri/protocol/library'
+import { gameIdentity, savesLimits } from '@nestri/protocol/library'
 import { parseAnnotation } from '../../api/annotations.ts'
-import { FRESH_LABEL, GAME_LABEL, SAVES_LIMITS_ANNOTATION } from '../../api/game.ts'
+import { FRESH_LABEL, GAME_LABEL, IDENTITY_ANNOTATION, SAVES_LIMITS_ANNOTATION } from '../../api/game.ts'
 import { ANNOTATIONS, EVICTION_LABEL, GPU_LABEL, NEW_HOME_LABEL, relayRoomName, roomLabels } from '../../api/labels.ts'
 import { limitsOf, nodeSelectorOf, podAccount, podMetadata } from '../../api/pod-parts.ts'
 import { childNames } from '../../api/room.ts'
@@ -257,7 +257,15 @@ function savesEnv({ metadata: { name, labels = {}, annotations }, spec }: Room):
   const game = labels[GAME_LABEL]
   if (game === undefined || spec.storage.home === undefined) return {}
   const limits = parseAnnotation(savesLimits, annotations?.[SAVES_LIMITS_ANNOTATION])
-  return sessionEnv({ game, room: name, fresh: FRESH_LABEL in labels, copiedBy: 'runner', savesLimits: limits })
+  const identity = parseAnnotation(gameIdentity, annotations?.[IDENTITY_ANNOTATION])
+  return sessionEnv({
+    game,
+    room: name,
+    fresh: FRESH_LABEL in labels,
+    copiedBy: 'runner',
+    savesLimits: limits,
+    identity,
+  })
 }
 
 function resourcesOf({ room, gpu, inputDevice, config }: RunnerPod): object {

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { condition, decide } from '../../../test/support/decisions.ts'
 import { aPod, aRoom, aStatus, merged, onNode } from '../../../test/support/room-fixtures.ts'
-import { MIRROR_MODULE, PREPARE_SCRIPT } from './prepare-script.ts'
+import { MIRROR_MODULE, PREPARE_SCRIPT, REFUSE_LINKS } from './prepare-script.ts'
 
 /** The module's source, so that moving it fails these tests. */
 const MODULE = join(
@@ -22,6 +22,7 @@ function run(lines: string): string {
   using root = mkdtempDisposableSync(join(tmpdir(), 'nestri-prepare-'))
   const env = {
     PREPARE_SCRIPT,
+    REFUSE_LINKS,
     MODULE,
     CLAIM: 'nas',
     MIRROR: 'a/-b */c',
@@ -68,4 +69,11 @@ test("an image of an earlier release finds the host's present files beside the s
   const output = run(`MODULE=/missing; mkdir -p "home/$MIRROR/data"; echo mine >"home/$MIRROR/data/save"; touch nas/old
     prepare; rm nas/old; echo new | tee nas/added >nas/data/save; prepare; cd "home/$MIRROR"; grep -R . | sort | xargs`)
   assert.equal(output, '.cfg:host added:new data/map:host data/save:mine')
+})
+
+test("a link in place of a PC game's folder, or above it, is refused", () => {
+  const start = 'PREPARE_SCRIPT=$REFUSE_LINKS$PREPARE_SCRIPT; ln -s data nas/game; ln -s nas pc'
+  assert.equal(run(`${start}; prepare "$PWD/nas/data"; echo ok`), 'ok')
+  for (const path of ['nas/game', 'pc/data'])
+    assert.match(run(`${start}; prepare "$PWD/${path}" || echo $?`), /leads through a link.*\(ERR_CONFIG\)\n78$/)
 })

@@ -9,6 +9,16 @@ import { EXIT_STATUS } from '@nestri/protocol'
 export const MIRROR_MODULE = '/opt/nestri/streamer/dist/src/runner/home/game-mirror.js'
 
 /**
+ * Comes first for a collection's PC game. The scanner refuses a link in place of its folder, but one may have been made
+ * since the last scan, and the kubelet would mount whatever it leads to.
+ */
+export const REFUSE_LINKS: string = String.raw`
+for path; do
+  [ ! -e "$path" ] || [ "$(PATH=/usr/bin:/bin readlink -f -- "$path")" = "$path" ] ||
+    { printf '%s on the games volume %s leads through a link, and a PC game must not (ERR_CONFIG)\n' "$path" "$CLAIM"; exit ${EXIT_STATUS.config}; }
+done`
+
+/**
  * Its arguments are the paths that must exist on the volume CLAIM. With MIRROR, it makes that folder below VOLUME_HOME for
  * the game's FOLDER. If the image lacks MODULE, it links the host's files, which are below ORIGINALS.
  */
