@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes a volume's games as a kustomization, with one file for each game and its cover.
 
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
-import { Overrides, scanVolume } from '@nestri/collections'
+import { fingerprint, identityOf, Overrides, scanVolume, pcFolder, Sampler } from '@nestri/collections'
 import type { VolumeRom, VolumeScan } from '@nestri/collections'
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import { stringify } from 'yaml'
 import { COVER_ANNOTATION, coverObject } from '../api/collection.ts'
-import { GAMES } from '../api/game.ts'
+import { GAMES, IDENTITY_ANNOTATION } from '../api/game.ts'
 import type { NestriCollectionSpec } from '../api/nestri-collection.gen.ts'
 import { smallCover, withUsableCovers } from './covers.ts'
 import { gameName, gameSpec } from './game-spec.ts'
@@ -57,7 +57,10 @@ export async function writeKustomization(
     const jpeg = image === undefined ? undefined : await smallCover(image)
     const metadata = {
       name: gameName(name, rom),
-      annotations: { [COVER_ANNOTATION]: jpeg ? crc32(jpeg).toString(36) : '' },
+      annotations: {
+        [COVER_ANNOTATION]: jpeg ? crc32(jpeg).toString(36) : '',
+        ...(rom.pc && (await identityAnnotation(options.volume, rom))),
+      },
     }
     const game = {
       apiVersion: NESTRI_ROOM_API_VERSION,
@@ -95,4 +98,11 @@ async function soundScan({ volume, spec, signal }: KustomizationOptions): Promis
     throw new Error(`no ${soughtText(spec)} was found in ${volume}: ${listing.problems[0] ?? 'is the share mounted?'}`)
   if (!listing.isSettled) throw new Error(`${volume} keeps changing; try again when its files are copied`)
   return scan
+}
+
+/** With it, a game finds the saves that it has made under another name. */
+async function identityAnnotation(volume: string, { path }: VolumeRom): Promise<Record<string, string>> {
+  const { content } = await fingerprint(await realpath(join(volume, path)), new Sampler())
+  const folder = pcFolder(path, content)
+  return { [IDENTITY_ANNOTATION]: JSON.stringify(identityOf({ ...folder, id: '', firstName: folder.name }, [])) }
 }

@@ -157,6 +157,7 @@ test('nestri games writes the same games, and the API server takes them', async 
   for (const name of (await readdir(output)).filter((one) => one.startsWith('git-'))) {
     const body = parseAllDocuments(await readFile(join(output, name), 'utf8'))[0]?.toJS() as Game
     assert.deepEqual(refusals(await server.request('POST', `${GAMES}?dryRun=All&fieldValidation=Strict`, { body })), [])
+    assert.match(body.metadata.annotations?.['nestri.io/identity'] ?? '', /"samples":\["[\w-]{8}"/)
     commands.push((body.spec.room['runner'] as { launchCommand: string[] }).launchCommand.at(-1) ?? '')
   }
   assert.deepEqual(commands.sort(), ['-nointro', '/games/pc/Well/bin/well'])
