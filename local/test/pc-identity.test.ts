@@ -152,3 +152,50 @@ test('a game that was deleted before the upgrade gives nothing to a later one in
   await host.start()
   assert.notEqual(host.game('Crypt').id, id)
 })
+
+const MUSIC = (folder: string): Files => ({ [`${folder}/stock.ogg`]: 'the music that every game of this engine has' })
+
+test('another game of the same engine in an emptied folder inherits nothing', async () => {
+  using host = await scanned({ ...game('games/pc/Crypt', 'one'), ...MUSIC('games/pc/Crypt') })
+  const games = new SharedGames(host)
+  await games.share({ Crypt: [] })
+  for (const name of ['run', 'data.pak', 'stock.ogg']) host.remove(`games/pc/Crypt/${name}`)
+  host.put({ ...game('games/pc/Crypt', 'another'), ...MUSIC('games/pc/Crypt') })
+  assert.deepEqual(await games.offers(), {})
+})
+
+test('a game whose disk was away at the upgrade stays shared, also if it has a file of another game', async () => {
+  using host = await scanned({ ...FILES, ...MUSIC('games/pc/Crypt'), ...MUSIC('games/pc/Crypt Remake') })
+  const { id } = host.game('Crypt')
+  await asReleased(host, { Crypt: [], 'Crypt Remake': [] })
+  move(host, 'games/pc/Crypt', 'away')
+  await host.start()
+  move(host, 'away', 'games/pc/Crypt')
+  await host.start()
+  assert.equal(host.game('Crypt').id, id)
+})
+
+test('of two released records of one folder, the shared one stays', async () => {
+  using host = await scanned(FILES)
+  await asReleased(host, { Crypt: [] })
+  const found = JSON.parse(fs.readFileSync(join(host.home, 'data/library/found.json'), 'utf8')) as { games: object }
+  const original = 'found-00000000000a'
+  host.put({
+    'data/library/found.json': {
+      ...found,
+      games: { ...found.games, [original]: Object.values(found.games)[0] as object },
+    },
+  })
+  host.share([original])
+  await host.start()
+  assert.equal(host.game('Crypt').id, original)
+})
+
+test('a namesake must not take the released saves of a game that has been renamed', async () => {
+  using host = await scanned({ ...game('games/pc/Game', 'one'), ...game('games/roms/pc/Game', 'another') })
+  const ids = host.catalog.games.map(({ id }) => id)
+  host.share(ids)
+  move(host, 'games/pc/Game', 'games/pc/Racer')
+  await host.start()
+  assert.deepEqual(host.catalog.identityOf(host.game('Game').id)?.others, [host.game('Racer').id])
+})

@@ -70,9 +70,14 @@ export function identifyGames(input: PcIdentitiesInput): PcIdentities {
   const { gone = [], present = [] } = Object.groupBy(records, ({ isGone }) => (isGone ? 'gone' : 'present'))
   const command = `kubectl annotate nestricollection ${rules.name} -n ${namespace} --overwrite`
   const advice = `${held.length === 1 ? '1 game is' : `${held.length} games are`} held back, and status.problems says why. If each is a new version of the game that was there, run: ${command} ${SAME_GAMES_ANNOTATION}=${token}. If they are other games, run: ${command} ${NEW_GAMES_ANNOTATION}=${token}`
+  const ofOthers = input.ledger.programs?.flatMap(({ collection, games }) => (collection === rules.name ? [] : games))
+  const namesakes = Map.groupBy([...records, ...(ofOthers ?? [])], ({ firstName }) => firstName?.toLowerCase())
   const gameOf = (record: PcRecord): KnownGame => ({
     name: record.id,
-    identity: record.samples.length === 0 ? undefined : identityOf(record, gone),
+    identity:
+      record.samples.length === 0
+        ? undefined
+        : identityOf(record, namesakes.get(record.firstName?.toLowerCase() ?? '') ?? []),
     isHeld: held.includes(record),
   })
   return {

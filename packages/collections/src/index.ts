@@ -4,7 +4,7 @@
 export { findPcGames } from './pc/find-pc-games.ts'
 export type { PcFindings } from './pc/find-pc-games.ts'
 export { readIcon } from './pc/icon.ts'
-export { asSameGame, identifyPcGames, identityOf, pcFolder } from './pc/identities.ts'
+export { asSameGame, identifyPcGames, identityOf, pcFolder, retiredRecord } from './pc/identities.ts'
 export { matchFolders, pcRecord } from './pc/match-folders.ts'
 export type { PcFolder, PcRecord } from './pc/match-folders.ts'
 export { GAME_FILE } from './pc/manifests.ts'

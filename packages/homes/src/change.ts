@@ -22,6 +22,7 @@ import type { FileEntry, Snapshot } from './files/snapshot.ts'
 import type { Tree } from './files/tree.ts'
 import { withoutHostCopies } from './layers/unsettled.ts'
 import { translated } from './mirror/translate.ts'
+import { predatesMove } from './ownership/claim.ts'
 import { withAttached } from './ownership/unused.ts'
 import { forCopy, forUndo } from './saves/budget.ts'
 import { decide, hasChanges, movable } from './saves/decide.ts'
@@ -132,6 +133,8 @@ async function wantedBy(tree: Tree, store: Store, job: Change, file: string): Pr
     const copy = loadHistory(store).copies.find(({ id }) => id === job.copy)
     const snapshot = copy && loadSnapshot(store, copy.id)
     if (copy === undefined || snapshot === undefined) throw damagedCopy()
+    if (job.kind === 'restore-game' && predatesMove(tree, job.game, copy.atUnixMs))
+      throw refusal("this game's saves have moved since that copy was made; go back to it under All games")
     // A volume has a machine's copies after its backup was restored there.
     const own = tree.places.layers === undefined ? translated(snapshot, tree.places) : snapshot
     const snapshotFrom: Wanted['snapshotFrom'] = async (found) => ({

@@ -145,3 +145,29 @@ test("a record from an upload cannot move what lies outside the home's layers, o
     assert.equal(home.sh(`ls layers/${NEW}; cat layers/${OLD}/files/games/Kart/slot`), 'files\nmon')
   }
 })
+
+test('a game that returns after its copy has taken its saves gets them too', async () => {
+  using home = new TestHome(released(OLD, 'mon'))
+  await start(home, OLD)
+  assert.equal(await start(home, NEW), 'Kart: mon mon')
+  assert.equal(await start(home, OLD, { others: [NEW], hasTwin: true }), 'Kart (2): mon mon')
+  assert.equal(await start(home, NEW, { others: [OLD], hasTwin: true }), 'Kart: mon mon')
+  assert.equal(home.sh('ls -A layers | xargs'), `${OLD} ${NEW}`)
+})
+
+test('one game does not go back alone to before its saves were copied, moved or attached', async () => {
+  for (const [users, change] of [
+    [[NEW, OLD], async (home: TestHome) => await start(home, NEW, { others: [OLD] })],
+    [[OLD], async (home: TestHome) => await start(home, NEW)],
+    [[OLD], async (home: TestHome) => await attach(home, NEW)],
+  ] as const) {
+    using home = new TestHome(released(OLD, 'mon', [...users]))
+    const [before, copy] = [home.state(), await home.play('echo 1 >home/.kart', NEW)]
+    await change(home)
+    await assert.rejects(home.run({ kind: 'restore-game', game: NEW, copy }), /go back to it under All games/)
+    const later = await home.play('echo 2 >home/.kart', NEW)
+    await home.run({ kind: 'restore-game', game: NEW, copy: later })
+    await home.restore(copy)
+    assert.equal(home.state(), before)
+  }
+})

@@ -9,6 +9,7 @@ import {
   identityOf,
   matchFolders,
   pcFolder,
+  retiredRecord,
   Sampler,
 } from '@nestri/collections'
 import type { PcRecord } from '@nestri/collections'
@@ -106,11 +107,16 @@ export class PcIdentities {
   }
 
   #takeReleased(): PcRecord[] {
-    const { games } = this.#records
-    return [...games].flatMap(([id, { identity, key, system }]) => {
+    const { games, shared } = this.#records
+    const places = new Set<string>()
+    // A game that was copied and has lost its original has two records. It went by the shared one.
+    const sharedFirst = [...games].sort(([a], [b]) => Number(shared.has(b)) - Number(shared.has(a)))
+    return sharedFirst.flatMap(([id, { identity, key, system }]) => {
       const [, name, whole = ''] = RELEASED_IDENTITY.exec(identity) ?? []
       if (name === undefined || system !== undefined || !/^\/|\/folder$/.test(key)) return []
       games.delete(id)
+      if (places.has(`${key}\n${identity}`)) return retiredRecord(id)
+      places.add(`${key}\n${identity}`)
       const content = { name, samples: [whole], earlier: [] }
       return { id, place: key, ...content, inodes: [], firstName: name, isUsed: true, isUnverified: true }
     })

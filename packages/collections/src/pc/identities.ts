@@ -56,16 +56,25 @@ export function asSameGame(records: readonly PcRecord[], id: string, earlierId: 
   const now = records.find((record) => record.id === id && record.isGone !== true)
   const earlier = records.find((record) => record.id === earlierId && record.isGone === true)
   if (now === undefined || earlier === undefined) return [...records]
-  // The host may have played it or given it a network, so its id stays taken.
-  const retired = { id, place: '', name: '', samples: [], earlier: [], inodes: [], isUsed: true, isGone: true }
+  // The host may have played it or given it a network.
   const kept = records.filter((one) => one !== earlier).map((one) => (one === now ? updated(earlier, now) : one))
-  return now.isUsed === true ? [...kept, retired] : kept
+  return now.isUsed === true ? [...kept, retiredRecord(id)] : kept
 }
 
-/** A game's identity, without the other games that are present. `withOtherGames` adds those. */
-export function identityOf(record: PcRecord, gone: readonly PcRecord[]): GameIdentity {
+/** Keeps an id from being given again. It matches no folder. */
+export function retiredRecord(id: string): PcRecord {
+  return { id, place: '', name: '', samples: [], earlier: [], inodes: [], isUsed: true, isGone: true }
+}
+
+/**
+ * A game's identity, without the similar games that can be played at present. `withOtherGames` adds those.
+ * @param known may have games that have gone or are hidden, whose saves are still theirs
+ */
+export function identityOf(record: PcRecord, known: readonly PcRecord[]): GameIdentity {
   const { name, samples, earlier, firstName } = record
-  const strangers = gone.filter((other) => isSameName(firstName, other.firstName) && !isSameGame(other, record))
+  const strangers = known.filter(
+    (other) => other.id !== record.id && isSameName(firstName, other.firstName) && !isSameGame(other, record),
+  )
   return { name, samples, earlier, firstName, others: strangers.map(({ id }) => id) }
 }
 

@@ -100,8 +100,9 @@ export function indexOf(records: readonly PcRecord[], keys: Rule['keys']): (game
 }
 
 /** A patch leaves some file in its folder. A folder that was emptied and filled again has none. */
-function hasKeptAFile(record: PcRecord, { inodes: [, ...files], samples }: PcFolder): boolean {
-  return files.some((file) => record.inodes.includes(file)) || samples.some((one) => record.samples.includes(one))
+function hasKeptAFile(record: PcRecord, folder: PcFolder): boolean {
+  const isKept = folder.inodes.slice(1).some((file) => record.inodes.includes(file))
+  return isKept || hasSameFiles(record, folder) || hasMostData(record, folder)
 }
 
 /**
@@ -116,7 +117,8 @@ function mayBeOtherGame(
   open: ReadonlySet<PcRecord>,
 ): boolean {
   const added = folder.samples.filter((sample) => !record.samples.includes(sample))
-  if (record.isUsed !== true || added.length === 0) return false
+  // A record of release 0.3.0 has only the first sample, which stands for all the others.
+  if (record.isUsed !== true || record.samples[0] === folder.samples[0]) return false
   // A scan during a copy has given the folder an unused record of its own.
   const others = holders.filter((one) => one !== record && (one.isUsed === true || one.place !== folder.place))
   const hasMoved = record.inodes[0] !== folder.inodes[0]

@@ -30,7 +30,9 @@ const FOUND_ID = /-[\da-f]{12}$/
 const MAX_NUMBERED_NAME_CHARS = 60
 const DRAFT = '.copy.part'
 
-export interface SavingGame {
+type Origin = Pick<Owner, 'former' | 'sinceUnixMs' | 'isMoving'>
+
+interface SavingGame {
   /** The id of a library's game. */
   game: string
   /** Only a PC game of a folder has one. */
@@ -50,19 +52,19 @@ export async function claimLayer(
   const tree = new Tree(places, signal)
   const { owner: last, name } = readLayer(tree, game)
   const isNew = last === undefined && name === ''
-  // An upload renames a layer to the game of the same title.
-  const former = isNew ? formerGame(tree, game, identity) : last?.game === game ? last.former : last?.game
-  const owner = { ...ownerOf(game, identity), former }
+  const origin = isNew ? newOrigin(await formerGame(tree, game, identity)) : recordedOrigin(game, last)
+  const { former, sinceUnixMs, isMoving } = origin
+  const owner = { ...ownerOf(game, identity), former, sinceUnixMs }
   const record = async (one: Owner): Promise<void> => {
     using files = makePath(tree, `${layersPath(tree)}/${game}/files`)
     await writeOwner(files, one)
   }
-  if (former === undefined || identity.others.includes(former) || !(isNew || last?.isMoving === true))
+  if (!isMoving || former === undefined || [game, ...identity.others].includes(former))
     return await logFailure(record(owner), "the game's content was not recorded with its saves")
   await record({ ...owner, isMoving: true })
   await tree.flush()
   using layers = tree.open(layersPath(tree))
-  if (former !== game && layers.stat(former)?.isDirectory()) moveInto(layers, layers, { from: former, to: game })
+  if (layers.stat(former)?.isDirectory()) moveInto(layers, layers, { from: former, to: game })
   await tree.flush()
   await record(owner)
 }
@@ -81,13 +83,13 @@ export async function claimPrefix(
   const all = listPrefixes(tree)
   const own = all.find(({ owner, games }) => owner !== undefined && games.includes(game))
   if (identity === undefined) return own && fromBytes(basename(own.path))
-  const found = own ?? earlierPrefix(all, [game, readLayer(tree, game).owner?.former], identity)
+  const found = own ?? earlierPrefix(tree, all, game, identity)
   using parent = makePath(tree, PREFIXES)
   const isShared = found?.games.some((one) => one !== game && identity.others.includes(one)) === true
   const name = found === undefined || isShared ? freeName(parent, identity.name) : basename(found.path)
   if (found !== undefined && !isShared) {
     using prefix = parent.open(name)
-    const written = writeOwner(prefix, ownerOf(game, identity))
+    const written = writeOwner(prefix, { ...ownerOf(game, identity), sinceUnixMs: own?.owner?.sinceUnixMs })
     // A full disk must not keep a player from the saves that are already theirs.
     await (own === undefined ? written : logFailure(written, "the game's content was not recorded with its saves"))
     return fromBytes(name)
@@ -96,10 +98,28 @@ export async function claimPrefix(
   // Release 0.3.0 gave games in folders of the same name one prefix. Each gets a copy, and the last one keeps it.
   if (found !== undefined) await parent.run('cp', ['-a', HERE + fromBytes(basename(found.path)), HERE + DRAFT])
   using draft = parent.make(DRAFT)
-  await writeOwner(draft, ownerOf(game, identity))
+  await writeOwner(draft, { ...ownerOf(game, identity), sinceUnixMs: found && Date.now() })
   if (found !== undefined) await draft.flush()
   fs.renameSync(parent.place(DRAFT), parent.place(name))
   return fromBytes(name)
+}
+
+/**
+ * Whether a copy is older than the moment at which a game got its present saves from another folder. Going back for that game
+ * alone would then remove them without bringing that folder back.
+ */
+export function predatesMove(tree: Tree, game: string, copyUnixMs: number): boolean {
+  const folders = [readLayer(tree, game), ...listPrefixes(tree).filter(({ games }) => games.includes(game))]
+  return folders.some(({ owner }) => (owner?.sinceUnixMs ?? 0) > copyUnixMs)
+}
+
+function newOrigin(former: string | undefined): Origin {
+  return former === undefined ? {} : { former, sinceUnixMs: Date.now(), isMoving: true }
+}
+
+function recordedOrigin(game: string, last: Owner | undefined): Origin {
+  // An upload renames a layer to the game of the same title.
+  return last === undefined || last.game === game ? { ...last } : { former: last.game }
 }
 
 function ownerOf(game: string, { name, samples, earlier }: GameIdentity): Owner {
@@ -107,11 +127,13 @@ function ownerOf(game: string, { name, samples, earlier }: GameIdentity): Owner 
 }
 
 /** The id of the only game that has gone and whose saves match. With two, the player chooses under Saved games. */
-function formerGame(tree: Tree, game: string, identity: GameIdentity): string | undefined {
+async function formerGame(tree: Tree, game: string, identity: GameIdentity): Promise<string | undefined> {
   const { others, hasTwin, firstName } = identity
   const prefixes = listPrefixes(tree)
   if (prefixes.some(({ games }) => games.includes(game))) return undefined
   const layers = listLayers(tree)
+  const heir = heirOf(layers, game, identity)
+  if (heir !== undefined) return await copyLayer(tree, heir, copyName(game))
   const isFree = (one: string): boolean => one !== game && !others.includes(one)
   const byContent = [...layers, ...prefixes].filter(
     ({ owner }) => owner && isSameGame(owner, identity) && (hasTwin !== true || isSameName(owner.name, identity.name)),
@@ -123,18 +145,40 @@ function formerGame(tree: Tree, game: string, identity: GameIdentity): string | 
   return ids.length === 1 ? ids[0] : undefined
 }
 
-/** @param ids the game's own, and the one under which it has saved before */
+/** A copy of the game that has taken its saves while it was away, as on a disk that was unplugged. Both then keep them. */
+function heirOf(layers: readonly SaveFolder[], game: string, { others }: GameIdentity): string | undefined {
+  return layers.find(({ owner, games: [id = ''] }) => owner?.former === game && others.includes(id))?.games[0]
+}
+
+/** No game has such an id. */
+function copyName(game: string): string {
+  return `${game}.0`
+}
+
+async function copyLayer(tree: Tree, from: string, to: string): Promise<string> {
+  using layers = tree.open(layersPath(tree))
+  for (const name of [DRAFT, to]) await layers.remove(name)
+  await layers.run('cp', ['-a', HERE + from, HERE + DRAFT])
+  fs.renameSync(layers.place(DRAFT), layers.place(to))
+  return to
+}
+
+/** The prefix in which a game has saved before, under its own id, under an earlier one, or under its folder's name. */
 function earlierPrefix(
+  tree: Tree,
   all: readonly SaveFolder[],
-  ids: readonly (string | undefined)[],
-  { name, firstName, others }: GameIdentity,
+  game: string,
+  identity: GameIdentity,
 ): SaveFolder | undefined {
+  const { name, firstName, others } = identity
+  const { former = '' } = readLayer(tree, game).owner ?? {}
+  const heir = former === copyName(game) ? heirOf(listLayers(tree), game, identity) : undefined
   const hasOwnName = (one: SaveFolder): boolean => [name, firstName].includes(one.name)
-  for (const id of ids.filter((one) => one !== undefined && !others.includes(one))) {
-    const used = all.filter(({ games }) => games.includes(id ?? ''))
+  for (const id of [game, heir ?? (others.includes(former) ? '' : former)]) {
+    const used = all.filter(({ games }) => games.includes(id))
     if (used.length > 0) return used.find(hasOwnName) ?? used[0]
   }
-  return all.find((one) => !one.owner && one.name === firstName && !one.games.some((game) => others.includes(game)))
+  return all.find((one) => !one.owner && one.name === firstName && !one.games.some((id) => others.includes(id)))
 }
 
 function freeName(parent: Folder, wanted: string): string {

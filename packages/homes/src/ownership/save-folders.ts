@@ -24,6 +24,8 @@ export interface Owner extends v.InferOutput<typeof gameContent> {
   former?: string | undefined
   /** Some of the files are still in the former game's folder. */
   isMoving?: boolean | undefined
+  /** When the game got these saves by a move, a copy or Attach. */
+  sinceUnixMs?: number | undefined
 }
 
 /** An id names a folder, and an upload can bring any record. */
@@ -36,6 +38,7 @@ const ownerSchema = v.pipe(
     game: gameId,
     former: v.optional(gameId),
     isMoving: v.optional(v.boolean()),
+    sinceUnixMs: v.optional(v.number()),
   }),
 )
 

@@ -73,7 +73,7 @@ export async function withAttached(
   const entries = new Map(kept.entries.map((entry) => [entry.path, entry]))
   const record = async (folder: string, { name }: SaveFolder, id: string): Promise<void> => {
     // Without samples, no game takes these saves by itself.
-    const owner: Owner = { game: id, name, samples: [], earlier: [] }
+    const owner: Owner = { game: id, name, samples: [], earlier: [], sinceUnixMs: Date.now() }
     const content = await store.add(Readable.from([Buffer.from(JSON.stringify(owner))]))
     const path = `${folder}/${OWNER_FILE}`
     entries.set(path, { type: 'file', path, ...content, mode: 0o644, mtimeMs: Date.now(), stamp: '' })

@@ -51,11 +51,14 @@ export function isSameName(one: string | undefined, other: string | undefined): 
 }
 
 /** Adds those of a library's other games to an identity that could be mistaken for its game. */
-export function withOtherGames(own: GameIdentity, games: readonly (GameContent & { id: string })[]): GameIdentity {
+export function withOtherGames(
+  own: GameIdentity,
+  games: readonly (GameContent & Pick<GameIdentity, 'firstName'> & { id: string })[],
+): GameIdentity {
   const known = new Set(allSamples(own))
   const similar = games.filter(
     (game) =>
-      [own.name, own.firstName].some((name) => isSameName(name, game.name)) ||
+      [own.name, own.firstName].some((name) => isSameName(name, game.name) || isSameName(name, game.firstName)) ||
       allSamples(game).some((sample) => known.has(sample)),
   )
   const others = [...new Set([...own.others, ...similar.map(({ id }) => id)])]
