@@ -36,6 +36,7 @@ test('runner-windows has every package that playing needs', () => {
   assert.deepEqual(missingIn('runner-windows', Object.values(forPlaying).flat()), [])
 })
 
-test('the image for one machine has the unpackers, the emulators and the 64-bit codecs', () => {
-  assert.deepEqual(missingIn('nestri', [...unpackers, ...forPlaying.emulators, ...forPlaying.codecs]), [])
+test('the image for one machine has the unpackers, emulators, fonts and 64-bit codecs', () => {
+  const { emulators, fonts, codecs } = forPlaying
+  assert.deepEqual(missingIn('nestri', [...unpackers, ...emulators, ...fonts, ...codecs]), [])
 })
