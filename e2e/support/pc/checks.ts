@@ -37,7 +37,7 @@ export async function buildChecks(bits: 32 | 64): Promise<string> {
   return await buildProgram('checks', bits, ['-lole32', '-lstrmiids', '-luuid'])
 }
 
-/** Fills a `pc` folder with the four games that `playChecks` plays. It may need the network. */
+/** Fills a `pc` folder with the four games of the journeys below. It may need the network. */
 export async function putChecks(pc: string): Promise<void> {
   await installPackages(['ffmpeg'])
   const put = async (title: string, bits: 32 | 64, words: string[]): Promise<string> => {
@@ -61,8 +61,8 @@ export async function putChecks(pc: string): Promise<void> {
     execFileSync('i686-w64-mingw32-gcc', ['-shared', '-x', 'c', '-', '-o', join(modded, name)], { input })
 }
 
-/** Plays the games that `putChecks` has put into `pc`. The phone is that of the person `ada`. */
-export async function playChecks(site: Site, pc: string, [host, phone]: [Page, Page]): Promise<void> {
+/** The host sees four kinds of video and hears an MP3, in a game of 32 bits and in one of 64. */
+export async function playsMedia(site: Site, host: Page): Promise<void> {
   for (const title of ['Intro 32', 'Intro 64']) {
     await start(host, title)
     await showsColours(host, ...VIDEOS.map(({ colour }) => colour))
@@ -70,8 +70,10 @@ export async function playChecks(site: Site, pc: string, [host, phone]: [Page, P
     assert.doesNotMatch(await site.inHome('host', READ_REPORTS), /fails/)
     await end(site, host)
   }
+}
 
-  // The prefix is made in English, where the game misses its folder.
+/** The game misses its folder in English. Then it gets its language, and runs in the same prefix. */
+export async function playsJapanese(site: Site, pc: string, phone: Page): Promise<void> {
   await start(phone, 'Novel')
   await showsColours(phone, 'red', 'red', 'red', 'red')
   await end(site, phone)
@@ -82,7 +84,10 @@ export async function playChecks(site: Site, pc: string, [host, phone]: [Page, P
   await start(phone, japanese.title)
   await showsJapanese(phone)
   await end(site, phone)
+}
 
+/** The game loads the libraries beside it, and the person `ada` types into it. */
+export async function playsModded(site: Site, phone: Page): Promise<void> {
   await start(phone, 'Modded')
   const reports = async (): Promise<string> => await site.inHome('ada', READ_REPORTS)
   await typesWhole(phone, ['Jörg ABCD-1234 データ'], reports)
@@ -106,14 +111,14 @@ export async function typesWhole(phone: Page, lines: string[], reports: () => Pr
 }
 
 /** Waits until the game has found its folder, and draws its three crosses and no boxes. */
-export async function showsJapanese(page: Page): Promise<void> {
+async function showsJapanese(page: Page): Promise<void> {
   await showsColours(page, 'green', 'green', 'green', 'green')
   const hasCross = async (third: number): Promise<boolean> => isCross(await look(page, [third / 3, 0, 1 / 3, 1]))
   await shows('the crosses', async () => await Promise.all([0, 1, 2].map(hasCross)), [true, true, true])
 }
 
 /** Waits for these colours near the lower left corners of the screen's quarters. */
-export async function showsColours(page: Page, ...wanted: string[]): Promise<void> {
+async function showsColours(page: Page, ...wanted: string[]): Promise<void> {
   const colourOf = async (quarter: number): Promise<string | undefined> => {
     const pixel = (await look(page, [0.01 + (quarter % 2) / 2, quarter < 2 ? 0.48 : 0.98, 0.01, 0.01])).slice(0, 3)
     return COLOURS[pixel.reduce((sum, value) => 2 * sum + Number(value > 128), 0)]

@@ -35,6 +35,7 @@ export interface PcLibrary extends AsyncDisposable {
 export async function openPcLibrary(
   system: Debian13 | undefined,
   fill?: (pc: string) => Promise<void> | void,
+  env: Record<string, string> = {},
 ): Promise<PcLibrary> {
   await using stack = new AsyncDisposableStack()
   const site = stack.use(
@@ -42,7 +43,7 @@ export async function openPcLibrary(
       games: [],
       ...(system && { prefix: system.prefix }),
       // The tests' usual XDG_DATA_DIRS hides the machine's menu entries, and with them Vulkan's drivers.
-      env: { VK_ADD_DRIVER_FILES: '/usr/share/vulkan/icd.d' },
+      env: { VK_ADD_DRIVER_FILES: '/usr/share/vulkan/icd.d', ...env },
       prepare: async (home) => await fill?.(join(home, 'games/pc')),
     }),
   )
