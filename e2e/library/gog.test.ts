@@ -5,16 +5,18 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { basename, join } from 'node:path'
 import { test } from 'node:test'
+import { look } from '../support/game-picture.ts'
 import {
   answerInstaller,
   beginInstall,
   chooseDownload,
+  installation,
   installed,
   shareInstalled,
   writeDownload,
 } from '../support/library/installs.ts'
 import type { MachineSite } from '../support/library/machine.ts'
-import { click, control, drawsGame, inspect, newFriend, sees, until, urlOf } from '../support/library/pages.ts'
+import { click, control, inspect, newFriend, sees, until, urlOf } from '../support/library/pages.ts'
 import { buildProbe } from '../support/pc/games.ts'
 import { buildInnoInstallers, caveShows, saveInCave } from '../support/pc/inno.ts'
 import { end, openPcLibrary, start } from '../support/pc/journeys.ts'
@@ -61,8 +63,18 @@ test(
     await end(site, ada)
 
     fs.rmSync(join(folder, 'Disc.iso'))
+    let hadWindow = false
     await beginInstall(host, 'cave', { replaces: 'Cave Diver', language: 'Russian' })
-    await sees(host, 'Ready to replace', INSTALL_MS)
+    await until(
+      'its end, without a window',
+      async () => {
+        const text = await installation(host).innerText()
+        hadWindow ||= text.includes('opened a window')
+        return text.includes('Ready to replace')
+      },
+      INSTALL_MS,
+    )
+    assert.equal(hadWindow, false)
     await inspect(host, 'install-confirm')
     assert.equal(fs.existsSync(join(folder, 'Disc.iso')), false)
     await click(host, "Replace the game's files")
@@ -149,7 +161,15 @@ test('a ScummVM game plays with its own settings, and a batch file starts its en
   await beginInstall(host, 'sky', { title: 'Sky' })
   await shareInstalled(host)
   await start(host, 'Sky')
-  await drawsGame(host)
+  await until(
+    "the publisher's red logo",
+    async () => {
+      const pixels = await look(host)
+      const red = pixels.filter((value, at) => at % 4 === 0 && value - Math.max(...pixels.slice(at + 1, at + 3)) > 128)
+      return red.length > pixels.length / 4 / 25
+    },
+    INSTALL_MS,
+  )
   await inspect(host, 'scummvm')
   await end(site, host)
 

@@ -26,6 +26,8 @@ Name: {commondesktop}\Cave Diver; Filename: {app}\DOSBOX\DOSBox.exe; Parameters:
 // GOG's installers carry out goggame-ID.script at this point.
 procedure CurStepChanged(Step: TSetupStep);
 begin
+  // Long enough for a window to be noticed, if it had one.
+  if Step = ssInstall then Sleep(3000);
   if Step = ssPostInstall then
     FileCopy(ExpandConstant('{app}\__support\app\dosbox_cave.conf'), ExpandConstant('{app}\dosbox_cave.conf'), False);
 end;

@@ -100,7 +100,7 @@ export function lastMinimized<T extends { isMinimized: boolean }>(windows: reado
 }
 
 /** The windows that a player would see if all were restored. */
-export function withoutHelpers(windows: readonly DesktopWindow[]): DesktopWindow[] {
+export function withoutHelpers<T extends { rect: Rect }>(windows: readonly T[]): T[] {
   return windows.filter(({ rect }) => Math.min(rect.widthPx, rect.heightPx) >= MIN_WINDOW_PX)
 }
 

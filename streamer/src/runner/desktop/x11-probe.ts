@@ -2,6 +2,7 @@
 // The supervisor's questions to an X display: whether it responds, which windows it has and whose they are (X-Resource
 // 1.2). It also asks windows to close.
 
+import { withoutHelpers } from './window-layout.ts'
 import { OPCODE, shorts, words, X11Connection } from './x11-connection.ts'
 import { listTopLevels, sendClientMessage } from './x11-windows.ts'
 import type { TopLevel } from './x11-windows.ts'
@@ -19,6 +20,8 @@ export interface X11Window {
 export interface X11Probe extends Disposable {
   /** Whether any top-level window can be seen; those of a window manager's own use lie outside of the screen. */
   hasWindow: () => Promise<boolean>
+  /** As `hasWindow`, without the tiny windows that programs keep for their entry in the task bar. */
+  hasUsableWindow: () => Promise<boolean>
   /** Whether the server has a picture of its screen: those inside a Wayland desktop have none. */
   canBeSeen: () => Promise<boolean>
   hasExtension: (name: string) => Promise<boolean>
@@ -36,6 +39,7 @@ export async function probeDisplay(display: string, authority?: Uint8Array): Pro
   const x11 = await X11Connection.open(display, authority)
   return {
     hasWindow: async () => (await listTopLevels(x11)).some((window) => isVisible(window)),
+    hasUsableWindow: async () => withoutHelpers((await listTopLevels(x11)).filter(isVisible)).length > 0,
     canBeSeen: async () => await hasImage(x11),
     hasExtension: async (name) => (await x11.extension(name)) !== undefined,
     clients: async () => {

@@ -7,6 +7,7 @@ import { NESTRI_ROOM_DEFAULT_SPEC, PREPARING_WINDOWS } from '@nestri/protocol'
 import type { ChildOptions, Logger } from '@nestri/runtime'
 import { CONFINE, SYSTEM_PATH } from '../../system/confined.ts'
 import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
+import type { Screen } from '../desktop/screen.ts'
 import { Emulator } from '../emulator/emulator.ts'
 import type { EmulatorRequests } from '../emulator/emulator-requests.ts'
 import { gameStart } from '../home/working-directory.ts'
@@ -24,7 +25,7 @@ import { GameOutput } from './game-output.ts'
 import type { GamePauser, Pausable } from './game-pauser.ts'
 import { GameProcesses } from './game-processes.ts'
 import { killMarked } from './reaper.ts'
-import { checkWindows, windowShown } from './window-checks.ts'
+import { checkWindows, installerWindowShown, windowShown } from './window-checks.ts'
 import { makeWineFolder, refillWineFolder } from './wine-folder.ts'
 
 type Variables = Readonly<Record<string, string>>
@@ -113,7 +114,7 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
         isWithoutDesktop = true
         throw error
       })
-      if (screen !== undefined) await windowShown(screen, signal, windowWaitMs(env))
+      if (screen !== undefined) await firstWindow(screen, env, signal)
       wineProblem = processes.wineProblem()
       if (wineProblem !== undefined) throw wineProblem
       processes.adopt(children)
@@ -141,9 +142,8 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   return { ...running, ended }
 }
 
-/** An unattended installer may work for hours without a window. Its first one tells the host that it may be waiting. */
-function windowWaitMs(env: Variables): number | undefined {
-  return env[INSTALLING_VARIABLE] === '1' ? Infinity : undefined
+async function firstWindow(screen: Screen, env: Variables, signal: AbortSignal): Promise<void> {
+  await (env[INSTALLING_VARIABLE] === '1' ? installerWindowShown(env, signal) : windowShown(screen, signal))
 }
 
 function prepareWineFolder(env: Variables, log: Logger): void {

@@ -2,17 +2,18 @@
 // Waits for a game's first window, and then checks now and then that it still has one.
 
 import { pause } from '@nestri/runtime'
-import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
+import { isDesktopBusy, openScreen, openX11 } from '../desktop/screen.ts'
 import type { Screen, ScreenEnv } from '../desktop/screen.ts'
 
 /** A program that shows no window for so long is taken as ready anyway: it may be loading. */
 const WINDOW_MS = 30_000
 const POLL_MS = 50
+const INSTALLER_POLL_MS = 250
 const CHECK_MS = 5_000
 
-/** Resolves at the first window, or after `waitMs` without one. */
-export async function windowShown(screen: Screen, signal: AbortSignal, waitMs: number = WINDOW_MS): Promise<void> {
-  const end = performance.now() + waitMs
+/** Resolves at the first window, or after WINDOW_MS without one. */
+export async function windowShown(screen: Screen, signal: AbortSignal): Promise<void> {
+  const end = performance.now() + WINDOW_MS
   const hasWindow = async (): Promise<boolean> =>
     await screen.hasWindow().catch((error: unknown) => {
       if (isDesktopBusy(error)) return false
@@ -20,6 +21,22 @@ export async function windowShown(screen: Screen, signal: AbortSignal, waitMs: n
     })
   while (!(await hasWindow()) && performance.now() < end) {
     await pause(POLL_MS, signal)
+    signal.throwIfAborted()
+  }
+}
+
+/**
+ * Resolves at an installer's first window that somebody could answer. An unattended one works for hours with only a window
+ * of one pixel, so this has no time limit. Wine uses X11 on both desktops.
+ */
+export async function installerWindowShown(env: ScreenEnv, signal: AbortSignal): Promise<void> {
+  const hasWindow = async (): Promise<boolean> => {
+    using display = await openX11(env)
+    return await display.hasUsableWindow()
+  }
+  // The supervisor ends the installer if its desktop is gone.
+  while (!(await hasWindow().catch(() => false))) {
+    await pause(INSTALLER_POLL_MS, signal)
     signal.throwIfAborted()
   }
 }
