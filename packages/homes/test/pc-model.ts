@@ -175,7 +175,13 @@ export class PcModel {
     const isSimple =
       changes.length === 1 && (changes[0]?.action ?? '') in KEEPING && new Set(titles).size === titles.length
     const before = isSimple ? await this.#outline() : undefined
-    for (const change of changes) this.#change(change)
+    for (const change of changes) {
+      // Files that are overwritten with content which no scan has seen count as a patch.
+      const needsScans = change.action.startsWith('overwrite')
+      if (needsScans) await this.scan()
+      this.#change(change)
+      if (needsScans) await this.scan()
+    }
     await this.scan()
     if (before !== undefined) await this.#checkKept(before)
     if (sharesNew) await this.shareAll()
