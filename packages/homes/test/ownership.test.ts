@@ -150,9 +150,11 @@ test('a game that returns after its copy has taken its saves gets them too', asy
   using home = new TestHome(released(OLD, 'mon'))
   await start(home, OLD)
   assert.equal(await start(home, NEW), 'Kart: mon mon')
+  home.sh(`mkdir -p layers/${NEW}/work; mkdir -m 0 layers/${NEW}/work/work`)
   assert.equal(await start(home, OLD, { others: [NEW], hasTwin: true }), 'Kart (2): mon mon')
   assert.equal(await start(home, NEW, { others: [OLD], hasTwin: true }), 'Kart: mon mon')
   assert.equal(home.sh('ls -A layers | xargs'), `${OLD} ${NEW}`)
+  assert.equal(home.sh('find layers -name work'), '')
 })
 
 test('one game does not go back alone to before its saves were copied, moved or attached', async () => {

@@ -96,7 +96,7 @@ export async function claimPrefix(
   }
   await parent.remove(DRAFT)
   // Release 0.3.0 gave games in folders of the same name one prefix. Each gets a copy, and the last one keeps it.
-  if (found !== undefined) await parent.run('cp', ['-a', HERE + fromBytes(basename(found.path)), HERE + DRAFT])
+  if (found !== undefined) await copyToDraft(parent, fromBytes(basename(found.path)))
   using draft = parent.make(DRAFT)
   await writeOwner(draft, { ...ownerOf(game, identity), sinceUnixMs: found && Date.now() })
   if (found !== undefined) await draft.flush()
@@ -158,9 +158,22 @@ function copyName(game: string): string {
 async function copyLayer(tree: Tree, from: string, to: string): Promise<string> {
   using layers = tree.open(layersPath(tree))
   for (const name of [DRAFT, to]) await layers.remove(name)
-  await layers.run('cp', ['-a', HERE + from, HERE + DRAFT])
+  using source = layers.open(from)
+  // The overlay leaves a folder there that not even its owner can read.
+  await source.remove('work')
+  await copyToDraft(layers, from)
   fs.renameSync(layers.place(DRAFT), layers.place(to))
   return to
+}
+
+/** A copy that fails, as on a full disk, does not keep its space. */
+async function copyToDraft(parent: Folder, name: string): Promise<void> {
+  try {
+    await parent.run('cp', ['-a', HERE + name, HERE + DRAFT])
+  } catch (error) {
+    await parent.remove(DRAFT)
+    throw error
+  }
 }
 
 /** The prefix in which a game has saved before, under its own id, under an earlier one, or under its folder's name. */
