@@ -168,3 +168,26 @@ test('a patch that brings a new program offers it, in the place of an earlier ch
   await host.installs.confirm({ id, program: 'Tower v1.2.exe' })
   assert.equal(host.room(game).runner.launchCommand.at(-1), 'HOME/games/pc/Tower/Tower v1.2.exe')
 })
+
+test('a zipped game stays a game, even if it has a trait of an installer', { skip }, async () => {
+  await using host = await Host.open()
+  const manifest = Buffer.from('<requestedExecutionLevel level="requireAdministrator"/>')
+  const games = {
+    'saga.exe': { 'saga.exe': windowsProgram({ resources: [{ type: 24, id: 1, data: manifest }] }) },
+    'Patchwork.exe': { 'Patchwork.exe': EXE, 'a.dat': '' },
+    'moth.exe': { 'moth.exe': EXE, 'setup.exe': EXE, 'autorun.inf': 'a' },
+  }
+  for (const [program, files] of Object.entries(games))
+    assert.equal(
+      await programOf(host, { path: host.zip(`${program}.zip`, files), title: program }),
+      `${program}/${program}`,
+    )
+})
+
+test('an installed game starts from its batch file, and a patch keeps that', { skip }, async () => {
+  await using host = await Host.open()
+  const path = host.zip('a.zip', { 'Play.bat': 'engine\\run.exe -game base\r\n', 'engine/run.exe': EXE })
+  assert.match((await programOf(host, { path, title: 'Batch' })) ?? '', /Play\.bat$/)
+  const patch = { path: host.zip('b.zip', { 'engine/a.dat': 'a' }), game: host.game('Batch').id }
+  assert.match((await programOf(host, patch)) ?? '', /Play\.bat$/)
+})

@@ -6,7 +6,7 @@ import fs from 'node:fs'
 import { test } from 'node:test'
 import { linuxProgram, windowsProgram } from '@nestri/collections/pc-files'
 import { sessionSpec } from '@nestri/room'
-import { findProgram } from '@nestri/runtime'
+import { findProgram, waitFor } from '@nestri/runtime'
 import { Trust } from '../src/sandbox/trust.ts'
 import { plain } from './support/collection.ts'
 import { Host } from './support/install-host.ts'
@@ -87,9 +87,9 @@ test('an Inno Setup file that neither runs unattended nor unpacks is offered as 
   const { id, isUnattended } = await host.install({ path: '~/Downloads/setup_saga.exe', title: 'Saga' })
   assert.equal(isUnattended, true)
   host.installs.installerOf(id)?.end(new Error('the installer has crashed'))
-  await host.reaches('unpacking')
-  const { problem } = await host.reaches('ready')
-  assert.match(problem ?? '', /cannot be unpacked|package innoextract/)
+  const problem = await waitFor(() => host.installs.view()?.problem, { what: 'the fallback', deadlineMs: 60_000 })
+  assert.equal(host.installs.view()?.step, 'ready')
+  assert.match(problem, /cannot be unpacked|package innoextract/)
   assert.equal(host.installs.games.at(-1)?.onlyFor, 'host')
   const { game } = host.installs.installerOf(id) ?? assert.fail()
   const view = host.catalog.sandboxes?.viewOf(game, host.catalog.places(), undefined)
@@ -220,4 +220,55 @@ test("the language under Edit is stored in the game's folder, beside what that h
     )
     assert.equal(host.catalog.pcPrograms.get(id)?.language, language)
   }
+})
+
+test('the language under Edit follows no link, and finds the file in any case', async () => {
+  await using host = await Host.open()
+  const pc = `${host.home}/games/pc`
+  host.put({
+    'games/pc/Hunt/hunt.exe': EXE,
+    'games/pc/Moth/moth.exe': windowsProgram({ bits: 32 }),
+    'secret.json': '{"key": 1}',
+  })
+  host.put({ 'games/pc/Moth/Nestri-Game.json': '{"arguments": ["-x"]}' })
+  fs.symlinkSync(`${host.home}/secret.json`, `${pc}/Hunt/nestri-game.json`)
+  await host.catalog.scan()
+  for (const [title, path] of [
+    ['Hunt', 'hunt.exe'],
+    ['Moth', 'moth.exe'],
+  ] as const) {
+    const { id } = host.game(title)
+    await host.catalog.pcPrograms.set({ path, arguments: '-x', language: 'ja' }, id)
+    await host.catalog.rescan()
+    assert.equal(host.catalog.pcPrograms.get(id)?.language, 'ja')
+  }
+  assert.ok(fs.lstatSync(`${pc}/Hunt/nestri-game.json`).isSymbolicLink())
+  assert.equal(fs.readFileSync(`${host.home}/secret.json`, 'utf8'), '{"key": 1}')
+  assert.deepEqual(fs.readdirSync(`${pc}/Moth`).sort(), ['Nestri-Game.json', 'moth.exe'])
+})
+
+test('installing again spares another game that has taken the folder meanwhile', { skip }, async () => {
+  await using host = await Host.open()
+  const pc = `${host.home}/games/pc`
+  host.put({ 'games/pc/Hunt/hunt.exe': EXE, 'games/pc/Moth/moth.exe': windowsProgram({ bits: 32 }) })
+  await host.catalog.scan()
+  const path = host.zip('hunt.zip', { 'hunt.exe': EXE, 'a.dat': '' })
+  const { id } = await host.install({ path, game: host.game('Hunt').id, replaces: true })
+  fs.renameSync(`${pc}/Hunt`, `${pc}/Old`)
+  fs.renameSync(`${pc}/Moth`, `${pc}/Hunt`)
+  await host.installs.confirm({ id })
+  assert.match((await host.reaches('done', 'failed')).problem ?? '', /moved or replaced meanwhile/)
+  assert.deepEqual(fs.readdirSync(`${pc}/Hunt`), ['moth.exe'])
+})
+
+test('a patch keeps the emulator that the host has written into nestri-game.json', { skip }, async () => {
+  await using host = await Host.open()
+  const written = { program: 'box.exe', emulator: 'dosbox' }
+  host.put({ 'games/pc/Hunt/box.exe': EXE, 'games/pc/Hunt/nestri-game.json': JSON.stringify(written) })
+  await host.catalog.scan()
+  assert.equal(
+    (await host.install({ path: host.zip('a.zip', { 'a.dat': 'a' }), game: host.game('Hunt').id })).step,
+    'done',
+  )
+  assert.deepEqual(JSON.parse(fs.readFileSync(`${host.home}/games/pc/Hunt/nestri-game.json`, 'utf8')), written)
 })

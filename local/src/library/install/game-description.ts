@@ -3,11 +3,11 @@
 
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { GAME_FILE, readList, readPcGame } from '@nestri/collections'
+import { findStartBatch, readList, readPcGame } from '@nestri/collections'
 import type { PcLaunch } from '@nestri/collections'
 import { addRegistryChanges, Folder, REGISTRY_CHANGES, SETUP_FOLDER } from '@nestri/homes'
 import * as v from 'valibot'
-import { MAX_GAME_FILE_BYTES } from '../games/pc-game-file.ts'
+import { gameFileName, MAX_GAME_FILE_BYTES } from '../games/pc-game-file.ts'
 import { adaptToEmulator } from './emulator-settings.ts'
 import { readRegistry } from './installed-files.ts'
 import { makeFolders, replaceEntry } from './merge-tree.ts'
@@ -23,6 +23,7 @@ const gameFile = v.pipe(
     program: text,
     arguments: v.optional(v.array(v.string())),
     startFolder: text,
+    emulator: v.fallback(text, undefined),
   }),
 )
 
@@ -43,15 +44,16 @@ export interface Description {
 export async function describeGame(folder: string, description: Description): Promise<void> {
   using root = Folder.at(folder)
   await addRegistry(root, description.registry)
-  const isFile = root.stat(GAME_FILE)?.isFile() === true
+  const name = await gameFileName(folder)
+  const isFile = root.stat(name)?.isFile() === true
   const read = v.safeParse(
     gameFile,
-    isFile && (await readList(join(folder, GAME_FILE), MAX_GAME_FILE_BYTES).catch(() => '')),
+    isFile && (await readList(join(folder, name), MAX_GAME_FILE_BYTES).catch(() => '')),
   )
   const { title, language, ...ownStart } = read.success ? read.output : {}
   const common = { title: description.title ?? title, language: (description.language ?? language) || undefined }
   const write = async (start: object): Promise<void> =>
-    await replaceEntry(root, GAME_FILE, `${JSON.stringify({ ...common, ...start }, undefined, 2)}\n`)
+    await replaceEntry(root, name, `${JSON.stringify({ ...common, ...start }, undefined, 2)}\n`)
   for (const start of await startsOf(folder, ownStart, description)) {
     await write(start)
     const { launch } = await readPcGame(folder)
@@ -82,7 +84,10 @@ async function startsOf(
   const ofShortcuts = await startOfShortcuts(folder)
   const earlier = launch && { program: launch.program, arguments: launch.arguments, startFolder: launch.startFolder }
   const isOfGog = (await readdir(folder)).some((name) => /^goggame-\d+\.info$/i.test(name))
+  const program = title === undefined ? undefined : await findStartBatch(folder)
+  const ofBatch = program === undefined ? undefined : { ...own, program }
   // A runtime's shortcuts must not replace the game, and a patch's further program must not make it ambiguous.
-  const ofWholeGame = own.program !== undefined || isOfGog ? [own, ofShortcuts, earlier] : [ofShortcuts, own, earlier]
+  const ofWholeGame =
+    own.program !== undefined || isOfGog ? [own, ofShortcuts, earlier] : [ofShortcuts, ofBatch, own, earlier]
   return (title === undefined ? [own, earlier, ofShortcuts] : ofWholeGame).filter((one) => one !== undefined)
 }

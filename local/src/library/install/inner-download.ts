@@ -3,7 +3,7 @@
 
 import { readdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { listPcPrograms, mayBeInstaller } from '@nestri/collections'
+import { installerKind, listPcPrograms } from '@nestri/collections'
 import { isInstaller, kindOf } from './download-kind.ts'
 import type { DownloadKind } from './download-kind.ts'
 import { ARCHIVE_NAME, partsOf } from './downloads.ts'
@@ -15,6 +15,7 @@ const MAX_OPENED_FILES = 64
 const EXTRAS =
   /^(\..*|__MACOSX|\[BOOT\]|read.?me|licen[cs]e)$|\.(txt|nfo|diz|md|pdf|rtf|html?|url|ico|jpe?g|png|md5|sha\d*|sfv)$/i
 const RUNTIME = /redist|^dx(web)?setup|^(dotnetfx|ndp\d|oalinst|physx|xnafx|instmsi|unins)/i
+const SETUP_NAME = /setup|installer|redist|(^|[\W_])(install|autorun|patch|update)([\W_\d]|$)/i
 /** Of several installers, the first pattern that matches exactly one chooses it. */
 const PREFERENCES = [/^setup\.exe$/i, /^install\.exe$/i, /^(?!autorun|.*(patch|update|dlc))/i, /./]
 
@@ -35,7 +36,7 @@ export async function innerDownload(root: string, options: InnerOptions): Promis
   const mayCount = (name: string): boolean => /\.(exe|msi|sh)$/i.test(name) || ARCHIVE_NAME.test(name)
   for (const name of files.filter(mayCount).slice(0, MAX_OPENED_FILES)) {
     const path = join(folder, name)
-    const kind = await kindOf(path)
+    const kind = await innerKind(path, options)
     if (kind === undefined || kind === 'program') continue
     const parts = await partsOf(path, kind)
     const isAlone = names.length === 1 + parts.length
@@ -46,6 +47,13 @@ export async function innerDownload(root: string, options: InnerOptions): Promis
   }
   if (found.length === 0 || !(await needsInstaller(folder, found, options))) return undefined
   return chooseInstaller(found, root)
+}
+
+/** Games also ask for an administrator's rights. So in an archive, only a signature or a name marks an installer. */
+async function innerKind(path: string, { isDisc }: InnerOptions): Promise<DownloadKind | undefined> {
+  const kind = await kindOf(path)
+  if (kind !== 'installer' || isDisc || SETUP_NAME.test(basename(path))) return kind
+  return (await installerKind(path)) === 'installshield' ? kind : 'program'
 }
 
 function chooseInstaller(found: readonly { path: string; kind: DownloadKind }[], root: string): Download {
@@ -60,13 +68,15 @@ function chooseInstaller(found: readonly { path: string; kind: DownloadKind }[],
 async function needsInstaller(
   folder: string,
   installers: readonly { kind: DownloadKind }[],
-  { isDisc, isPatch }: InnerOptions,
+  options: InnerOptions,
 ): Promise<boolean> {
+  const { isDisc, isPatch } = options
   const isOfInstaller = (name: string): boolean => /^(autorun\.inf|data1\.(cab|hdr)|setup\.(ins|inx))$/i.test(name)
-  if ((await readdir(folder)).some(isOfInstaller)) return true
-  if (isDisc && installers.some(({ kind }) => kind !== 'installer')) return true
-  if (isPatch) return isDisc
-  for (const program of await listPcPrograms(folder)) if (!(await mayBeInstaller(join(folder, program)))) return false
+  const hasInstallerFiles = (await readdir(folder)).some(isOfInstaller)
+  if (isPatch) return isDisc || hasInstallerFiles
+  if (isDisc && (hasInstallerFiles || installers.some(({ kind }) => kind !== 'installer'))) return true
+  for (const program of await listPcPrograms(folder))
+    if (!isInstaller(await innerKind(join(folder, program), options))) return false
   return true
 }
 

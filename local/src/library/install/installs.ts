@@ -60,11 +60,13 @@ export class Installs implements InstallControls, AsyncDisposable {
   }
 
   async start(request: InstallRequest, person: string): Promise<string> {
-    const { catalog, config, args, onChange } = this.#options
+    const { catalog, config, args, scan, onChange } = this.#options
     const support = catalog.sandboxes?.support
     if (support === undefined) throw new Error('installing needs the sandbox, which does not work on this machine')
     const places = catalog.places()
     const download = await readDownload(request, await downloadFolders(config, places), places)
+    // The game may have left its folder since the last scan.
+    if (request.game !== undefined) await scan()
     const target = await targetOf(request, catalog.pcPrograms.games, places)
     if (this.#current?.hasEnded === false)
       throw new Error(`${this.#current.view.title} is being installed; wait for that, or cancel it`)

@@ -48,6 +48,7 @@ export class Workspace implements AsyncDisposable {
   readonly changes: string
   readonly #record: WorkRecord
   readonly #recordFile: string
+  readonly #targetInode: string | undefined
 
   /**
    * @param target the real path of the game's folder, which need not exist
@@ -87,6 +88,7 @@ export class Workspace implements AsyncDisposable {
 
   private constructor(made: WorkRecord, dataFolder: string) {
     this.#record = made
+    this.#targetInode = inodeOf(made.target)
     this.#recordFile = join(recordsOf(dataFolder), made.name.slice(WORK_PREFIX.length))
     this.folder = join(dirname(made.target), made.name)
     this.changes = join(this.folder, 'changes')
@@ -105,8 +107,11 @@ export class Workspace implements AsyncDisposable {
     // A power cut must not leave a game of empty files.
     await work.flush()
     options.signal.throwIfAborted()
-    if (options.isPatch || options.replaces) fs.renameSync(target, this.#previous)
-    else if (fs.existsSync(target)) throw new Error(`${target} has appeared meanwhile`)
+    if (options.isPatch || options.replaces) {
+      if (inodeOf(target) !== this.#targetInode)
+        throw new Error(`${target} was moved or replaced meanwhile; start the installation again`)
+      fs.renameSync(target, this.#previous)
+    } else if (fs.existsSync(target)) throw new Error(`${target} has appeared meanwhile`)
     fs.renameSync(next, target)
     await logFailure(work.flush(), 'an installation may not be on the disk yet')
   }
@@ -136,6 +141,16 @@ export class Workspace implements AsyncDisposable {
     using changes = Folder.at(this.changes)
     await mergeTree(changes, root, options)
     return next
+  }
+}
+
+/** A file system reuses the number of a deleted folder, but not its birth time. */
+function inodeOf(folder: string): string | undefined {
+  try {
+    const { dev, ino, birthtimeNs } = fs.lstatSync(folder, { bigint: true })
+    return `${dev} ${ino} ${birthtimeNs}`
+  } catch {
+    return undefined
   }
 }
 

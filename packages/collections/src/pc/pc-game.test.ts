@@ -9,7 +9,7 @@ import { gzipSync } from 'node:zlib'
 import { linuxProgram, windowsProgram, writeFiles } from '../../test/pc-files.ts'
 import { Sampler } from '../roms/samples.ts'
 import { fingerprint } from './fingerprint.ts'
-import { listPcPrograms, readPcGame } from './pc-game.ts'
+import { findStartBatch, listPcPrograms, readPcGame } from './pc-game.ts'
 
 type Files = Record<string, string | Buffer>
 
@@ -29,7 +29,12 @@ function folderWith(files: Files, name = 'Game'): string {
 
 const LAYOUTS: [layout: string, program: string, files: Files][] = [
   ['a program beside its installer', 'probe.exe', { 'probe.exe': EXE, 'probe_1.2.exe': NSIS, 'setup_probe.exe': EXE }],
-  ['a batch file above its engine', 'Batch.bat', { 'Batch.bat': 'engine\\RUN -game base', 'engine/run.exe': EXE }],
+  ['one program below a batch file', 'engine/run.exe', { 'Reset.bat': 'engine\\RUN -reset', 'engine/run.exe': EXE }],
+  [
+    'a batch file above several programs',
+    'Batch.bat',
+    { 'Batch.bat': 'engine\\RUN -game base', 'engine/run.exe': EXE, 'engine/light.exe': EXE },
+  ],
   [
     'a batch file that is named for starting',
     'Play.cmd',
@@ -229,4 +234,23 @@ test('reads a small part of a game with 50,000 files, and still finds its progra
   // Each folder that was listed, and each file that was opened, has a stamp.
   assert.ok(stamps.size < 170, `${stamps.size} stamps`)
   assert.ok((await fingerprint(folder, new Sampler())).stamps.size < 60)
+})
+
+test('a batch file starts a game only if one of its lines runs the program', async () => {
+  const batchOf = async (text: string) =>
+    await findStartBatch(folderWith({ 'Go.bat': `@echo off\r\n${text}\r\n`, 'bin/My Game.exe': EXE }))
+  for (const line of [
+    '@"bin\\My Game.exe" -x',
+    'call "%~dp0bin\\my game"',
+    'start "" /wait /D bin "My Game.exe"',
+    'START "Title" "bin\\My Game.EXE"',
+  ])
+    assert.equal(await batchOf(line), 'Go.bat', line)
+  for (const line of [
+    'rem "My Game.exe"',
+    'taskkill /im "My Game.exe"',
+    'del "saves\\My Game"',
+    'start "My Game" notepad',
+  ])
+    assert.equal(await batchOf(line), undefined, line)
 })

@@ -100,6 +100,16 @@ export async function listPcPrograms(path: string): Promise<string[]> {
   return pathsOf(search.candidates)
 }
 
+/**
+ * The batch file that seems to start a game, even if the folder has only one program.
+ * @throws if the folder does not exist
+ */
+export async function findStartBatch(path: string): Promise<string | undefined> {
+  const search = new ProgramSearch(new GameFolder(await realpath(path)))
+  await search.find()
+  return search.batch?.path
+}
+
 interface Reading {
   folder: GameFolder
   search: ProgramSearch

@@ -49,6 +49,8 @@ export interface FoundLaunch {
 export class ProgramSearch {
   title: string | undefined
   icon: string | undefined
+  /** The batch file that seems to start the game. `find` sets it, unless a store or an engine names the program. */
+  batch: Program | undefined
   /** The programs that may be the game, outermost first. */
   readonly candidates: Program[] = []
   /** Installers, and programs that this machine cannot run. */
@@ -74,8 +76,9 @@ export class ProgramSearch {
       if (program !== undefined) return { program }
     }
     const batches = await this.#startingBatches()
-    const program =
-      startBatch(batches, this.candidates) ?? bestVariant(this.candidates) ?? wrapperScript(this.candidates)
+    this.batch = startBatch(batches, this.candidates)
+    // A batch file comes last, because a game that already starts without it must keep its program.
+    const program = bestVariant(this.candidates) ?? wrapperScript(this.candidates) ?? this.batch
     this.candidates.unshift(...batches)
     return program && { program }
   }
@@ -94,7 +97,7 @@ export class ProgramSearch {
     return facts ? { ...facts, path } : undefined
   }
 
-  /** The batch files that name one of the Windows programs. Those of a DOS game name none. */
+  /** The batch files that run one of the Windows programs. Those of a DOS game run none. */
   async #startingBatches(): Promise<Program[]> {
     const names = this.candidates
       .filter(({ kind }) => kind === 'windows')
@@ -102,8 +105,7 @@ export class ProgramSearch {
     const batches: Program[] = []
     for (const path of names.length === 0 ? [] : this.#batchFiles.slice(0, MAX_BATCH_FILES)) {
       const text = folded(String(await readSmall(await this.#folder.use(path), MAX_BATCH_BYTES).catch(() => '')))
-      const words = new Set(text.split(/[\s"\\/@]+|%~dp0/))
-      const isStarting = names.some((name) => words.has(name) || text.includes(`${name}.exe`))
+      const isStarting = text.split('\n').some((line) => names.includes(commandOf(line)))
       const batch = isStarting ? await this.programAt(path) : undefined
       if (batch !== undefined) batches.push(batch)
     }
@@ -186,6 +188,19 @@ export class ProgramSearch {
 /** Whether it is an `.exe` for DOS or Windows 3. */
 export function isDosProgram({ kind, bits, isScript }: ProgramFacts): boolean {
   return kind === 'windows' && bits === undefined && !isScript
+}
+
+/** The name of the program that a line of a batch file runs, without its folder and `.exe`. */
+function commandOf(line: string): string {
+  const words = line.replace(/^[\s@]+/, '').match(/"[^"]*"|\S+/g) ?? []
+  if (words[0] === 'call') words.shift()
+  else if (words[0] === 'start') {
+    words.shift()
+    // The first quoted word is the window's title.
+    if (words.at(0)?.startsWith('"')) words.shift()
+    while (words.at(0)?.startsWith('/')) words.splice(0, words.at(0) === '/d' ? 2 : 1)
+  }
+  return (words[0] ?? '').replaceAll(/"|.*(\\|%~dp0)|\.exe"?$/g, '')
 }
 
 function isPlayable(program: Program): boolean {
