@@ -84,6 +84,8 @@ test('a patch in place keeps the sharing, unless it brings the data of another g
   assert.deepEqual(await games.offers(), { Crypt: PLAYERS, 'Crypt Remake': ADULTS })
   host.put({ 'games/pc/Crypt/data.pak': 'for adults' })
   assert.deepEqual(await games.offers(), { 'Crypt Remake': ADULTS })
+  host.put({ 'games/pc/Crypt/data.pak': 'for adults, version 2' })
+  assert.deepEqual(await games.offers(), { 'Crypt Remake': ADULTS }, 'a later patch does not bring the old game back')
 })
 
 test('a move to another disk keeps the id, also if scans see it half done', async () => {

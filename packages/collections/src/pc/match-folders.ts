@@ -70,13 +70,17 @@ export function matchFolders(records: readonly PcRecord[], folders: readonly PcF
   const matches = new Map<PcFolder, PcRecord>()
   const open = new Set(records)
   const holdersOf = indexOf(records, ({ samples }) => samples)
+  const present = new Set(records.filter(({ isGone }) => isGone !== true).flatMap(byInode))
+  // An earlier scan has found another game in this record's folder, so the files that are left there prove nothing.
+  const evidenceOf = (record: PcRecord): PcRecord =>
+    record.isGone === true && byInode(record).some((inode) => present.has(inode)) ? { ...record, inodes: [] } : record
   for (const rule of RULES) {
     const eligible = [...open].filter(({ isUsed = false }) => rule.of === 'all' || isUsed === (rule.of === 'used'))
     const candidatesOf = indexOf(eligible, rule.keys)
     const pairs = folders
       .filter((folder) => !matches.has(folder))
       .flatMap((folder) => candidatesOf(folder).map((record) => ({ folder, record })))
-      .filter(({ folder, record }) => rule.accepts(record, folder))
+      .filter(({ folder, record }) => rule.accepts(evidenceOf(record), folder))
       .filter(({ folder, record }) => !mayBeOtherGame(record, folder, holdersOf(folder), open))
     const ofFolder = Map.groupBy(pairs, ({ folder }) => folder)
     const ofRecord = Map.groupBy(pairs, ({ record }) => record)
