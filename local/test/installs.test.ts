@@ -10,6 +10,7 @@ import { findProgram, waitFor } from '@nestri/runtime'
 import { Trust } from '../src/sandbox/trust.ts'
 import { plain } from './support/collection.ts'
 import { Host } from './support/install-host.ts'
+import { SharedGames } from './support/shared-games.ts'
 
 const GOG_SCRIPT = '#!/bin/sh\n# This script was generated using Makeself 2.2.0\nscript="./mojosetup"\nexit\n'
 const EXE = windowsProgram()
@@ -271,4 +272,20 @@ test('a patch keeps the emulator that the host has written into nestri-game.json
     'done',
   )
   assert.deepEqual(JSON.parse(fs.readFileSync(`${host.home}/games/pc/Hunt/nestri-game.json`, 'utf8')), written)
+})
+
+test("another game's download, installed for a shared game, does not get that game's players", { skip }, async () => {
+  for (const replaces of [false, true]) {
+    await using host = await Host.open()
+    host.put({ 'games/pc/Pony/run.exe': EXE, 'games/pc/Pony/data.pak': 'for kids' })
+    host.put({ 'games/pc/Gore/run.exe': EXE, 'games/pc/Gore/data.pak': 'for adults' })
+    await host.catalog.scan()
+    const games = new SharedGames(host)
+    await games.share({ Pony: [], Gore: ['adults'] })
+    const path = host.zip('gore.zip', { 'run.exe': EXE, 'data.pak': 'for adults' })
+    const { id } = await host.install({ path, game: host.game('Pony').id, replaces })
+    if (replaces) await host.installs.confirm({ id })
+    assert.match((await host.reaches('done', 'failed')).warnings?.join() ?? '', /data of another of your games/)
+    assert.deepEqual(await games.offers(), { Gore: ['adults', 'adults,kids'] })
+  }
 })

@@ -201,3 +201,16 @@ test('a namesake must not take the released saves of a game that has been rename
   await host.start()
   assert.deepEqual(host.catalog.identityOf(host.game('Game').id)?.others, [host.game('Racer').id])
 })
+
+test('a copy of a restricted game keeps its groups when it is shared, until it is hidden and shared again', async () => {
+  const { host, games } = await shared()
+  using _host = host
+  host.put(game('games/pc/Backup', 'for adults'))
+  await host.catalog.scan()
+  await games.share({ Backup: [] })
+  assert.match(host.catalog.problems.join(), /Backup is a copy of a restricted game, so it is only for adults/)
+  fs.rmSync(join(host.home, 'games/pc/Crypt Remake'), { recursive: true })
+  assert.deepEqual(await games.offers(), { Backup: ADULTS, Crypt: PLAYERS })
+  await games.share({ Backup: [] })
+  assert.deepEqual(await games.offers(), { Backup: PLAYERS, Crypt: PLAYERS })
+})

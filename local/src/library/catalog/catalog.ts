@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { Arguments } from '@nestri/cli'
-import { readIcon, readSmall, Sampler, takeBreak } from '@nestri/collections'
+import { readIcon, Sampler, takeBreak } from '@nestri/collections'
 import type { Found, Rom } from '@nestri/collections'
 import type { Game } from '@nestri/portal'
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import type { NestriRoom } from '@nestri/protocol'
-import { HIGHEST_VIDEO, MAX_COVER_BYTES } from '@nestri/protocol/library'
+import { HIGHEST_VIDEO } from '@nestri/protocol/library'
 import type { ChangedFile, GameIdentity, Wish } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
 import { fileProblem, logFailure, messageOf, printable } from '@nestri/runtime'
@@ -41,7 +41,7 @@ import { PcPrograms } from '../games/pc-programs.ts'
 import type { ProgramPlaces } from '../games/program-settings.ts'
 import { markFolders, reviewLines, unsandboxedProblem } from '../sandboxes/game-trust.ts'
 import type { Sandboxes } from '../sandboxes/sandboxes.ts'
-import { CoverChecks } from './cover-checks.ts'
+import { CoverChecks, readCover } from './cover-checks.ts'
 import { missingPart, withNamedFiles } from './game-needs.ts'
 import { gameTraits } from './game-traits.ts'
 import { groupedNotes } from './notes.ts'
@@ -171,7 +171,7 @@ export class Catalog {
   async cover(id: string): Promise<Uint8Array | undefined> {
     const { coverFile = '', source, hasIcon } = this.#game(id) ?? {}
     if (hasIcon) return await readIcon(coverFile).catch(() => undefined)
-    const { content, unconfirmedId } = await this.#readCover(coverFile)
+    const { content, unconfirmedId } = await readCover(coverFile, this.#trust)
     if (content === undefined || unconfirmedId !== undefined) return undefined
     return source === 'Desktop' ? await showableIcon(coverFile, content, this.#config.path) : content
   }
@@ -310,11 +310,17 @@ export class Catalog {
     await this.pcPrograms.update(
       found.games.flatMap(({ id, found: one }) => (isPcFound(one) ? { id, found: one } : [])),
     )
-    const doubts = this.#identities.doubts()
+    const [doubts, keptGroups] = [this.#identities.doubts(), this.#identities.keptGroups()]
     for (const { id, formerIds, problem, found: one } of found.games) {
       const own = this.pcPrograms.game(id, findings.places) ?? this.#gameOf(withNamedFiles(one, findings.places), id)
       const game = { ...own, problem: problem ?? own.problem }
-      await add(game, { ...(await this.#describe(game, findings)), formerIds, mayBe: doubts.get(id) })
+      const described = await this.#describe(game, findings)
+      await add(game, {
+        ...described,
+        groups: keptGroups.get(id) ?? described.groups,
+        formerIds,
+        mayBe: doubts.get(id),
+      })
     }
     const views = new RomViews(async (game) => await this.#describe(game, findings), this.sandboxes?.choices)
     for (const listed of found.roms) {
@@ -380,7 +386,7 @@ export class Catalog {
     // The covers of found games are in other programs' caches, where the host should change nothing.
     if (source !== undefined) return stats.ctimeMs.toFixed()
     const { writable, link } = this.#trust.trace(coverFile)
-    const id = writable === undefined ? undefined : (await this.#readCover(coverFile)).unconfirmedId
+    const id = writable === undefined ? undefined : (await readCover(coverFile, this.#trust)).unconfirmedId
     if (id !== undefined) {
       if (link === undefined) changed.push({ id, path: coverFile, lines: [] })
       else problems.push(`${coverFile} is not shown: it is a link in a folder that a game can write`)
@@ -389,11 +395,5 @@ export class Catalog {
     const problem = await this.#covers.problemOf(coverFile, stats)
     if (problem !== undefined) problems.push(problem)
     return stats.ctimeMs.toFixed()
-  }
-
-  async #readCover(file: string): Promise<{ content?: Uint8Array; unconfirmedId?: string | undefined }> {
-    // The file may have gone since the last scan.
-    const content = await readSmall(file, MAX_COVER_BYTES).catch(() => undefined)
-    return content === undefined ? {} : { content, unconfirmedId: this.#trust.unconfirmedId(file, content) }
   }
 }

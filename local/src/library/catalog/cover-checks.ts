@@ -3,9 +3,11 @@
 
 import type { Stats } from 'node:fs'
 import { constants, open } from 'node:fs/promises'
+import { readSmall } from '@nestri/collections'
 import { coverType } from '@nestri/portal'
 import { MAX_COVER_BYTES } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
+import type { Trust } from '../../sandbox/trust.ts'
 
 export class CoverChecks {
   readonly #known = new Map<string, { ctimeMs: number; problem: string | undefined }>()
@@ -18,6 +20,15 @@ export class CoverChecks {
     }
     return this.#known.get(file)?.problem
   }
+}
+
+/** Has no content if the file has gone since the last scan. `unconfirmedId` is set if a game may have changed it. */
+export async function readCover(
+  file: string,
+  trust: Trust,
+): Promise<{ content?: Uint8Array; unconfirmedId?: string | undefined }> {
+  const content = await readSmall(file, MAX_COVER_BYTES).catch(() => undefined)
+  return content === undefined ? {} : { content, unconfirmedId: trust.unconfirmedId(file, content) }
 }
 
 async function check(file: string, size: number): Promise<string | undefined> {

@@ -41,7 +41,7 @@ export class PcIdentities {
     const next = identifyPcGames(known, [...sources.keys()], (place, folder) =>
       foundId(sources.get(folder) ?? '', place),
     )
-    this.#records.pcIdentities = next.map((record) => this.#withUse(record))
+    this.#records.pcIdentities = this.#withKeptGroups(next.map((record) => this.#withUse(record)))
     return new Map(games.map((game, at) => [game, next[at]?.id ?? '']))
   }
 
@@ -51,20 +51,38 @@ export class PcIdentities {
     return new Map(this.#records.pcIdentities.flatMap(({ id, mayBe }) => (mayBe ? [[id, names.get(mayBe) ?? '']] : [])))
   }
 
-  /** Tells the host that players may have lost a game. */
+  /** By id: the groups that a copy has kept from a restricted game. */
+  keptGroups(): Map<string, string[]> {
+    return new Map(this.#records.pcIdentities.flatMap(({ id, keptGroups }) => (keptGroups ? [[id, keptGroups]] : [])))
+  }
+
+  /** Tells the host that players may have lost a game, or do not get one. */
   questions(): string[] {
     const doubts = this.doubts()
-    return this.#records.pcIdentities
+    const { pcIdentities, shared } = this.#records
+    const narrowed = pcIdentities
+      .filter(({ id, isGone, keptGroups }) => keptGroups && !isGone && shared.get(id)?.length === 0)
+      .map(
+        ({ name, keptGroups = [] }) =>
+          `${name} is a copy of a restricted game, so it is only for ${keptGroups.join(', ')}. To lift that, hide it and share it again`,
+      )
+    return pcIdentities
       .filter(({ mayBe }) => this.#records.shared.has(mayBe ?? ''))
       .map(
         ({ id, name }) =>
           `${name} is held back, because its files differ from those of the shared game ${doubts.get(id)}, which is gone. Under Host → Games, choose Same game, or share it as a new one`,
       )
+      .concat(narrowed)
   }
 
-  /** The game `id` continues one that has gone: `earlierId`, or else the one that it may be. */
-  confirmSame(id: string, earlierId: string | undefined = this.#find(id)?.mayBe): void {
-    this.#records.pcIdentities = asSameGame(this.#records.pcIdentities, id, earlierId)
+  /**
+   * The game `id` continues one that has gone: `installedFor`, or else the one that it may be.
+   * @param installedFor is ignored if the installation has brought a third game's data, because the host may have picked
+   *   the wrong game, and that game's players must not get a restricted one
+   */
+  confirmSame(id: string, installedFor?: string): void {
+    if (installedFor !== undefined && this.#hasForeignData(id, installedFor)) return
+    this.#records.pcIdentities = asSameGame(this.#records.pcIdentities, id, installedFor ?? this.#find(id)?.mayBe)
   }
 
   /** Whether a search would find the game in this folder now. True without a folder, as for a ROM. */
@@ -98,12 +116,35 @@ export class PcIdentities {
     return this.#records.pcIdentities.find((record) => record.id === id)
   }
 
+  #hasForeignData(id: string, earlierId: string): boolean {
+    const { samples = [], earlier = [] } = this.#find(earlierId) ?? {}
+    const added = this.#find(id)?.samples.filter((one) => !samples.includes(one) && !earlier.includes(one)) ?? []
+    return this.#records.pcIdentities.some(
+      (other) => (other.id !== id || other.isUsed === true) && other.samples.some((one) => added.includes(one)),
+    )
+  }
+
   /** A host who shares a game in doubt has decided that it is a new one. */
   #withUse(record: PcRecord): PcRecord {
     const { mentioned, shared, pcGames } = this.#records
     const { id } = record
     const isUsed = record.isUsed === true || mentioned.has(id) || id in pcGames || this.#hasNetwork(id)
     return { ...record, isUsed: isUsed || undefined, mayBe: shared.has(id) ? undefined : record.mayBe }
+  }
+
+  /** Share all must not give a restricted game's copy to everybody. Hiding a shared copy lifts its kept groups. */
+  #withKeptGroups(records: readonly PcRecord[]): PcRecord[] {
+    const { shared } = this.#records
+    const restricted = new Map(
+      records.flatMap(({ id, samples: [whole] }) => {
+        const groups = shared.get(id) ?? []
+        return groups.length > 0 && whole !== undefined ? [[whole, [...groups]]] : []
+      }),
+    )
+    return records.map((record) => {
+      const keptGroups = shared.has(record.id) ? record.keptGroups : undefined
+      return { ...record, keptGroups: record.isUsed === true ? keptGroups : restricted.get(record.samples[0] ?? '') }
+    })
   }
 
   #takeReleased(): PcRecord[] {

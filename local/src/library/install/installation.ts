@@ -20,6 +20,9 @@ import type { PreparationOptions, Progress } from './preparation.ts'
 import { prepareReplacement } from './replacement.ts'
 import { Workspace } from './workspace.ts'
 
+const HELD_BACK =
+  "It now has the data of another of your games, so this game's players do not get it. If it is the right download, choose Same game."
+
 export interface InstallationOptions extends Omit<PreparationOptions, 'id' | 'workspace' | 'signal' | 'onProgress'> {
   download: Download
   folders: FolderUse
@@ -97,6 +100,7 @@ export class Installation {
     const before = target.isPatch ? await listPcPrograms(target.folder) : []
     await this.#commit(workspace, preparation)
     const game = await finish(request.language === undefined ? [] : ['language'])
+    if (request.game !== undefined && game !== undefined && game !== request.game) warnings.push(HELD_BACK)
     const newPrograms = target.isPatch ? await unusedPrograms(target.folder, before) : []
     return {
       step: 'done',

@@ -79,11 +79,11 @@ export function identityOf(record: PcRecord, known: readonly PcRecord[]): GameId
 }
 
 function updated(record: PcRecord, { place, name, samples, inodes }: PcFolder): PcRecord {
-  const { id, firstName, isUsed, mayBe } = record
+  const { id, firstName, isUsed, mayBe, keptGroups } = record
   // An unused game's earlier content may have been another game, or half a copy.
   const known = isUsed === true ? new Set([...record.samples, ...record.earlier]) : []
   const earlier = [...known].filter((sample) => !samples.includes(sample)).slice(0, MAX_EARLIER_SAMPLES)
-  return { id, place, name, samples, earlier, inodes, firstName, isUsed, mayBe }
+  return { id, place, name, samples, earlier, inodes, firstName, isUsed, mayBe, ...(keptGroups && { keptGroups }) }
 }
 
 /** Returns a function that gives the id of the game that has gone, and that a game may be. */

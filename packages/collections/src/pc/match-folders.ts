@@ -25,6 +25,8 @@ export interface PcRecord extends PcFolder {
   isUnverified?: boolean | undefined
   /** The id of a game that has gone, and that this one may be a version of. The host decides. */
   mayBe?: string | undefined
+  /** On one machine: the groups of the restricted game that this one was copied from. They narrow its own. */
+  keptGroups?: string[] | undefined
 }
 
 const flag = v.optional(v.boolean())
@@ -38,6 +40,7 @@ export const pcRecord: v.GenericSchema<unknown, PcRecord> = v.object({
   isGone: flag,
   isUnverified: flag,
   mayBe: v.optional(v.string()),
+  keptGroups: v.optional(v.array(v.string())),
 })
 
 /** One kind of evidence. It applies to a folder and a record with a common key. */
