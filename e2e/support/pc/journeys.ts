@@ -4,6 +4,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
+import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { inboundStats } from '../browser.ts'
 import { difference, look } from '../game-picture.ts'
@@ -15,6 +16,7 @@ import { buildProbe, putGame, putLayouts } from './games.ts'
 import { holdUntilShown, probeShows } from './screen.ts'
 import type { Debian13 } from './system.ts'
 
+const TOO_MANY_REQUESTS = 429
 /** Two Windows games and two pages must share two cores. */
 export const SMALL_VIDEO: typeof DEFAULT_VIDEO_RULES.usual = {
   ...DEFAULT_VIDEO_RULES.usual,
@@ -63,10 +65,17 @@ export async function openPcLibrary(
   return { site, host, pc: join(site.home, 'games/pc'), [Symbol.asyncDispose]: async () => await opened.disposeAsync() }
 }
 
-/** Presses Play on a game's page. */
+/** Presses Play. On a fast machine a journey reaches the portal's limit of starts per minute, and then waits for it. */
 export async function start(page: Page, title: string): Promise<void> {
-  await page.goto(urlOf(page))
-  await click(page, new RegExp(`^${title}`), 'Play')
+  const isAccepted = async (): Promise<boolean> => {
+    await page.goto(urlOf(page))
+    const [answer] = await Promise.all([
+      page.waitForResponse(/portal\/play$/),
+      click(page, new RegExp(`^${title}`), 'Play'),
+    ])
+    return answer.status() !== TOO_MANY_REQUESTS
+  }
+  await waitFor(isAccepted, { what: `the start of ${title}`, deadlineMs: 90_000, everyMs: 5_000 })
 }
 
 /** Ends these people's sessions, and waits until no game runs. */
