@@ -16,7 +16,8 @@ import { progress, runBench } from './support/run-bench.ts'
 
 const [SMALL, LARGE] = [5_000, 50_000]
 const [FEW_DOS, MANY_DOS] = [400, 4_000]
-const DOS_CHANGES = 5
+/** Enough that one major garbage collection does not decide the result. */
+const DOS_CHANGES = 20
 const ASK_EVERY_MS = 50
 const DEADLINE_MS = 120_000
 const STORY = 'A long road leads through caves &amp; castles to the last of the seven towers. '.repeat(8)
