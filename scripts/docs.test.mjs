@@ -27,7 +27,8 @@ function anchorsOf(text) {
       .replace(/[^\p{L}\p{N}\s_-]/gu, '')
       .replaceAll(' ', '-'),
   )
-  return new Set(words)
+  // A section that has moved or was renamed leaves its old anchor, so that links to it still work.
+  return new Set([...words, ...[...prose(text).matchAll(/<a id="([^"]+)">/g)].map(([, id]) => id)])
 }
 
 /** What is wrong with a link of a document; undefined where nothing is. */
