@@ -3,7 +3,7 @@
 // Kubernetes with everything on it, runs the journeys of e2e/cluster one after the other, and takes everything away. With
 // KUBECONFIG set only the journeys run, against that cluster.
 
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
 import { node24, root } from './setup/paths.mjs'
@@ -34,10 +34,12 @@ const ALONE = ['failures', 'gpu', 'library', 'uninstall', 'upgrade']
 /** Looks back at all others. */
 const LAST = ['rights']
 /** Build much, and leave the cluster changed: they run only by name, as `npm run verify:long` does it. */
-const named = journeysWith({ when: 'named' })
-const sharing = found.filter((name) => ![...FIRST, ...ALONE, ...LAST, ...named].includes(name))
+const named = journeysWith({ isNamed: true })
+/** Pull their images from a registry, after which the node no longer starts them under their preloaded names. */
+const FROM_REGISTRY = ['install', 'upgrade-page']
+const sharing = found.filter((name) => ![...FIRST, ...ALONE, ...LAST, ...named, ...FROM_REGISTRY].includes(name))
 const usual = [...FIRST, ...sharing, ...ALONE, ...LAST]
-const journeys = [...usual, ...named]
+const journeys = [...usual, ...named, ...FROM_REGISTRY]
 const fileOf = (journey) => `${FOLDER}/${journey}${SUFFIX}`
 /** Needs no cluster. */
 const MACHINE = 'gpu-machine'
@@ -45,7 +47,7 @@ const MACHINE = 'gpu-machine'
 const CHART = 'chart'
 
 const USAGE = `Usage: npm run e2e -- [--only JOURNEY[,JOURNEY] | --changed [REV] [--slow] | --ci | --beyond-ci]
-                     [--name NAME] [--keep] [--long] | --build
+                     [--also JOURNEY[,JOURNEY]] [--name NAME] [--keep] [--long] | --build
 
 Starts a Kubernetes on this machine, as root, and runs the journeys of e2e/cluster on it. Without --only, it first tests
 the node, the images, the chart and the operator. With KUBECONFIG set, it runs the journeys on that cluster and nothing
@@ -56,6 +58,7 @@ else. That cluster must accept images from files (npm run cluster, kind, k3d).
 --slow          with --changed: also run the slow tests
 --ci            leave out the slow tests, as CI does
 --beyond-ci     run the journeys, and of the other files those that CI and the other parts of verify:long do not cover
+--also JOURNEY  add journeys that otherwise run only by name
 --name NAME     the cluster's name (default e2e)
 --keep          keep the cluster at the end, for the next run
 --long          longer deadlines
@@ -69,8 +72,8 @@ function wrong(problem) {
 }
 
 function parseArguments(args) {
-  const options = { long: false, keep: false, build: false, apart: [], name: 'e2e', files: [], notes: [] }
-  const add = (text = '') => {
+  const options = { long: false, keep: false, build: false, apart: [], name: 'e2e', files: [], also: [], notes: [] }
+  const add = (text = '', files = options.files) => {
     for (const one of text.split(',')) {
       const journey = one.replace(`${FOLDER}/`, '').replace(SUFFIX, '')
       if (journey === MACHINE || journey === CHART) {
@@ -78,7 +81,7 @@ function parseArguments(args) {
         continue
       }
       if (!journeys.includes(journey)) wrong(`"${one}" is not a journey`)
-      options.files.push(fileOf(journey))
+      files.push(fileOf(journey))
     }
   }
   for (let index = 0; index < args.length; index += 1) {
@@ -91,6 +94,7 @@ function parseArguments(args) {
     else if (arg === '--changed')
       options.changed = changedOrExit(args[index + 1]?.startsWith('-') ? undefined : args[++index], wrong)
     else if (arg === '--only') add(args[++index])
+    else if (arg === '--also') add(args[++index], options.also)
     else if (arg === '--name') options.name = args[++index] ?? wrong('--name wants a name')
     else if (arg.startsWith('-')) wrong(`${arg} is not an option`)
     else add(arg)
@@ -106,9 +110,11 @@ function withChanges(options) {
   return { ...options, ci: !slow, selects: affectedBy(changed, { slow }), notes: omissions(changed, { slow }) }
 }
 
-function phasesFor({ name, keep, long, files }) {
+function phasesFor({ name, keep, long, files, also }) {
   const suite = process.env.NESTRI_E2E_SUITE
-  const chosen = files.length === 0 ? usual.map(fileOf) : files
+  const isDisposable = !keep && !process.env.KUBECONFIG
+  const byDefault = [...usual, ...(isDisposable ? FROM_REGISTRY : [])].map(fileOf)
+  const chosen = [...(files.length === 0 ? byDefault : files), ...also]
   const run = (name, what, group, fileDeadlineMs = 6 * MINUTE_MS) => ({
     name,
     what,
@@ -144,7 +150,11 @@ function phasesFor({ name, keep, long, files }) {
       run('journeys', 'journeys that share an operator', sharing),
       run('changes', 'journeys that end or replace it', ALONE),
       run('rights', 'what all of them asked for', LAST),
-      run('long', 'journeys that leave the cluster changed', named, 45 * MINUTE_MS),
+      {
+        ...run('long', 'journeys that leave the cluster changed', named, 45 * MINUTE_MS),
+        ...(also.length > 0 && { options: { long: true } }),
+      },
+      run('registry', 'the install and the upgrade of the manual', FROM_REGISTRY, 30 * MINUTE_MS),
     ].filter(({ tests }) => tests.files.length > 0),
     clean: keep ? undefined : { ...clean, commands: [prepare('down')] },
   }
@@ -237,6 +247,21 @@ const machineFiles = {
   commands: [[node24, join(root, 'scripts', 'machine.mjs')]],
 }
 
+/** What the journeys of FROM_REGISTRY would otherwise build within their deadlines. */
+function registryImages({ build, files, keep }) {
+  const isChosen = files.length === 0 ? !keep : FROM_REGISTRY.some((name) => files.includes(fileOf(name)))
+  if (!build && (!isChosen || process.env.KUBECONFIG)) return []
+  const { commit } = JSON.parse(readFileSync(join(root, 'e2e', 'released', 'releases.json'), 'utf8')).at(-1)
+  const commands = [
+    [node24, join(root, 'scripts', 'images.mjs'), 'runner-common'],
+    [node24, join(root, 'scripts', 'released-images.mjs'), commit],
+  ]
+  const covers = FROM_REGISTRY.map(fileOf)
+  return [
+    { name: 'more images', what: "for a GPU, and the last release's", deadlineMs: PREPARE_WITHIN_MS, commands, covers },
+  ]
+}
+
 async function main(options) {
   const startedMs = Date.now()
   await setupOrExit('node')
@@ -259,7 +284,7 @@ async function main(options) {
   }
   await setupOrExit('test')
   await setupOrExit('cluster')
-  const chosen = needsCluster ? [...parts, phases.prepare, ...onCluster] : parts
+  const chosen = needsCluster ? [...parts, ...select(registryImages(options)), phases.prepare, ...onCluster] : parts
   const cleanUp = needsCluster ? phases.clean : undefined
   const again = (name) => {
     const only = [MACHINE, CHART].includes(name) ? [name] : onCluster.find((phase) => phase.name === name)?.tests.files
@@ -271,7 +296,7 @@ async function main(options) {
 
 /** What is run without a cluster. */
 function before(parts, options) {
-  if (options.build) return [toolsOf(options), imagesOf('they are built', []), machineFiles]
+  if (options.build) return [toolsOf(options), imagesOf('they are built', []), machineFiles, ...registryImages(options)]
   if (options.apart.length > 0)
     return options.apart.flatMap((name) => (name === CHART ? [toolsOf(options), chart] : machine))
   if (options.files.length > 0 || (process.env.KUBECONFIG ?? '') !== '') return []

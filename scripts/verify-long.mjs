@@ -7,21 +7,21 @@ import { parseArgs } from 'node:util'
 import { setupOrExit } from './setup.mjs'
 import { root } from './setup/paths.mjs'
 import { duration } from './setup/progress.mjs'
-import { withFingerprints } from './test/fingerprints.mjs'
+import { filesOf, LEVELS, longMinutes, partsOfLevel } from './test/levels.mjs'
 import { parts } from './test/long-parts.mjs'
-import { hasPassed, readPassed, recordResult, remaining } from './test/passed-parts.mjs'
+import { cleanCommit, readPassed, recordResult, remaining } from './test/passed-parts.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 
 const RESULTS = join(root, 'build', 'verify-long.json')
 /** Twice a part's budget: its first run also fills caches. */
 const PART_WITHIN_MS = 80 * 60_000
 const groups = [...new Set(parts.flatMap(({ group }) => group ?? []))]
-const named = (name, among = parts) => among.filter((part) => part.name === name || part.group === name)
+const named = (name) => parts.filter((part) => part.name === name || part.group === name)
 
-const USAGE = `Usage: npm run verify:long -- [--only PART[,PART] | --restart | --status]
+const USAGE = `Usage: npm run verify:long -- [--level NAME | --only PART[,PART] | --restart | --status]
 
-Runs the tests that take too long for each change, as root. It skips the parts that have passed, until all have.
-A pass expires when a file that the part depends on changes.
+Runs the tests that take too long for each change, as root. Without options it runs all these parts, except those
+that have passed at this commit. A pass counts only at its commit, and only without uncommitted changes.
 
 ${parts.map(({ name, what }) => `  ${name.padEnd(19)}${what}`).join('\n')}
 
@@ -34,9 +34,12 @@ ${groups
   )
   .join('\n')}
 
+--level NAME ci: what .ci/run runs
+             release: the main paths that CI leaves out, in one run. A release needs its pass
+             extended: everything else, beginning with the part whose last pass is oldest
 --only PART  run these parts, even if they have passed
 --restart    forget which parts have passed
---status     list the parts with their last pass
+--status     list the parts with their recorded time and last pass
 --help       this text
 `
 
@@ -48,57 +51,72 @@ function wrong(problem) {
 function readArguments() {
   const flag = { type: 'boolean' }
   try {
-    return parseArgs({ options: { only: { type: 'string' }, restart: flag, status: flag, help: flag } }).values
+    const text = { type: 'string' }
+    return parseArgs({ options: { only: text, level: text, restart: flag, status: flag, help: flag } }).values
   } catch (error) {
     return wrong(error.message)
   }
 }
 
-function status(current) {
+function status(commit) {
   const passed = readPassed(RESULTS)
-  const line = (part) => {
-    const { ms, commit, date } = passed[part.name] ?? {}
-    const expired = hasPassed(passed, part) ? '' : 'to do: its inputs have changed since it '
-    const state = ms === undefined ? 'to do' : `${expired}passed in ${duration(ms)} at ${commit}, ${date}`
-    return `  ${part.name.padEnd(19)}${state}\n`
+  const line = (name, some) => {
+    const { ms, commit: then = '', date = '' } = passed[name] ?? {}
+    const minutes = Math.ceil(longMinutes(some))
+    const last = ms === undefined ? '' : `passed in ${duration(ms)} at ${then.slice(0, 8)}, ${date.slice(0, 10)}`
+    const state = then === commit ? last : ['to do', last].filter(Boolean).join('; last ')
+    return `  ${name.padEnd(29)}${(minutes > 0 ? `${minutes} min` : '').padStart(7)}  ${state}\n`
   }
-  return current.map(line).join('')
+  const rows = [...extended(), ...parts].map((part) => line(part.name, [part]))
+  return [line('release', partsOfLevel('release')), ...new Set(rows)].join('')
 }
 
-function choose(current, { only, restart }) {
-  if (only === undefined) return remaining(RESULTS, current, { restart })
-  if (restart) wrong('choose one of --only and --restart')
+/** A part that also has tests of the level release gets another name, so that its pass does not stand for those. */
+function extended() {
+  const isWhole = (part) => filesOf(part).length === filesOf(named(part.name)[0]).length
+  return partsOfLevel('extended').map((part) => (isWhole(part) ? part : { ...part, name: `${part.name} (extended)` }))
+}
+
+function choose({ only, restart, level }, commit) {
+  if (only !== undefined && (restart || level !== undefined)) wrong('choose one of --only, --restart and --level')
+  if (level === 'release') return partsOfLevel(level)
+  if (only === undefined) return remaining(RESULTS, level === undefined ? parts : extended(), { commit, restart })
   const names = only.split(',')
   const unknown = names.find((name) => named(name).length === 0)
   return unknown === undefined
-    ? [...new Set(names.flatMap((name) => named(name, current)))]
+    ? [...new Set(names.flatMap((name) => named(name)))]
     : wrong(`"${unknown}" is not a part`)
 }
 
+/** Says whether the run proves its commit, and returns the exit status. */
+function concludeRelease(failed, commit, ms) {
+  const isProven = failed === 0 && commit !== undefined && cleanCommit(root) === commit
+  recordResult(RESULTS, { name: 'release', ms, result: { failed: isProven ? 0 : 1 } }, commit)
+  const verdict = failed > 0 ? 'has failed' : 'does not count, because the clone has uncommitted changes or has changed'
+  process.stdout.write(`the level release ${isProven ? `has passed at ${commit}` : verdict}\n`)
+  return isProven ? 0 : 1
+}
+
 async function main(options) {
+  const { level } = options
   if (options.help) return void process.stdout.write(USAGE)
-  // Before the set-up builds anything, so that a file that is edited during the run expires the pass.
-  const current = withFingerprints(parts)
-  if (options.status) return void process.stdout.write(status(current))
-  const chosen = choose(current, options)
-  if (options.only === undefined && chosen.length < parts.length) {
-    process.stdout.write(`resuming; --restart runs every part again\n${status(current)}`)
-  }
+  if (level !== undefined && !LEVELS.includes(level)) wrong(`"${level}" is not a level`)
+  const commit = cleanCommit(root)
+  if (options.status) return void process.stdout.write(status(commit))
+  const chosen = choose(options, commit)
+  if (level === 'ci') process.exit(spawnSync(join(root, '.ci', 'run'), { stdio: 'inherit' }).status ?? 1)
+  if (commit === undefined) process.stdout.write('the clone has uncommitted changes, so no pass is recorded\n')
   const startedMs = Date.now()
   await setupOrExit('test')
-  const head = spawnSync('git', ['-c', 'safe.directory=*', 'rev-parse', '--short', 'HEAD'], {
-    cwd: root,
-    encoding: 'utf8',
-  })
   const run = {
     startedMs,
-    again: (name) => `npm run verify:long -- --only ${name}`,
-    onResult: (row) => {
-      const { fingerprint } = current.find(({ name }) => name === row.name)
-      recordResult(RESULTS, row, head.stdout?.trim() || 'an unknown commit', fingerprint)
-    },
+    again: (name) => `npm run verify:long -- ${name === 'builds' ? '--level release' : `--only ${name.split(' ')[0]}`}`,
+    // The level release passes only as a whole.
+    onResult: (row) =>
+      level === 'release' || recordResult(RESULTS, row, cleanCommit(root) === commit ? commit : undefined),
   }
-  process.exit(await runInOrder(chosen, { long: true, files: [], deadlineMs: PART_WITHIN_MS }, run))
+  const failed = await runInOrder(chosen, { long: true, files: [], deadlineMs: PART_WITHIN_MS }, run)
+  process.exit(level === 'release' ? concludeRelease(failed, commit, Date.now() - startedMs) : failed)
 }
 
 await main(readArguments())

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
+import { buildDrivers } from '@nestri/gpu-drivers'
 import type { PathTrial } from '@nestri/protocol'
 import '@nestri/testing/end-process'
 import { PROJECT } from '../../scripts/images/inside.mjs'
@@ -18,6 +19,8 @@ interface PrintedTrial {
   left: string[]
 }
 
+// The machine has no compiler.
+await buildDrivers()
 const machine = await startGpuMachine()
 after(async () => await machine[Symbol.asyncDispose]())
 

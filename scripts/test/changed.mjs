@@ -31,7 +31,7 @@ export function affectedBy(changed, { slow = false } = {}) {
  */
 export function omissions(changed, { slow = false }) {
   const affected = Object.keys(SLOW).filter(affectedBy(changed, { slow: true }))
-  const named = affected.filter((file) => rowOf(file).when === 'named')
+  const named = affected.filter((file) => rowOf(file).isNamed)
   const others = slow ? 0 : affected.length - named.length
   const parts = [...new Set(named.map((file) => rowOf(file).part))]
   return [

@@ -65,13 +65,7 @@ export class TestInputs {
   files = projectFiles(/./)
   #graph = new SourceGraph(this.files, read)
   #workspaces = this.files.filter((file) => file.endsWith('/package.json')).map((file) => dirname(file))
-  /** @type {readonly string[]} */
-  #optional
-
-  /** @param {{withOptional?: boolean}} [options] `withOptional`: a program's optional parts count for all its tests */
-  constructor({ withOptional = false } = {}) {
-    this.#optional = withOptional ? [] : (SETS.get('@optional') ?? [])
-  }
+  #optional = SETS.get('@optional') ?? []
 
   /**
    * Whether a change of `path` can affect `test`.

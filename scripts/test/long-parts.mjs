@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts of `npm run verify:long`. Each takes at most 40 minutes on two slow cores; split a part that outgrows that.
-// table.txt says which integration tests each part runs.
+// table.txt says which integration tests each part runs, and at which level. What has no row there is extended.
 
 import { join } from 'node:path'
 import { root } from '../setup/paths.mjs'
@@ -32,7 +32,7 @@ export const parts = [
     what: 'the tests of npm run e2e that CI leaves out, and the journeys that share their cluster',
     options: { long: false },
     commands: [program('e2e.mjs', '--beyond-ci')],
-    covers: [...filesOfTier('simulated'), ...filesOfTier('cluster')],
+    covers: ['simulated', 'gpu-machine', 'cluster'].flatMap(filesOfTier),
   },
   {
     name: 'models',
@@ -358,6 +358,7 @@ export const parts = [
     group: 'systems',
     what: 'the README in a new Debian 13, as root',
     commands: [program('fresh-debian.mjs', 'trixie', 'root')],
+    timedAs: 'scripts/fresh-debian.mjs',
   },
   {
     name: 'benches',

@@ -19,8 +19,8 @@ export const tools = (...names) => [
   ...ownProgram('tools/cluster/src/tools/main'),
   ...names,
 ]
-/** @param {string} names */
-const journeys = (names) => program('e2e.mjs', '--long', '--name', 'long', '--only', names)
+/** @param {readonly string[]} files */
+export const journeys = (files) => program('e2e.mjs', '--long', '--name', 'long', '--only', files.join())
 /** @param {string[]} files */
 export const tests = (files, atOnce = 1) => ({
   files,
@@ -30,8 +30,8 @@ export const tests = (files, atOnce = 1) => ({
 })
 
 /**
- * @typedef {Omit<import('./phases.mjs').Phase, 'deadlineMs'> & {group?: string}} Part `group` is a second name for
- *   `--only`, which several parts share
+ * @typedef {Omit<import('./phases.mjs').Phase, 'deadlineMs'> & {group?: string, beforeJourneys?: string[][]}} Part `group` is a second
+ *   name for `--only`, which several parts share. `beforeJourneys` is set if its rows need a cluster: its other commands
  */
 
 /**
@@ -59,8 +59,10 @@ export function slowOf(name) {
 export function withRows(part) {
   const files = filesWith({ part: part.name })
   if (files.length === 0) return part
+  if (part.timedAs !== undefined) return { ...part, covers: files }
   if (filesWith({ part: part.name, tier: 'cluster' }).length > 0) {
-    return { ...part, covers: files, commands: [...(part.commands ?? []), journeys(files.join())] }
+    const beforeJourneys = part.commands ?? []
+    return { ...part, covers: files, beforeJourneys, commands: [...beforeJourneys, journeys(files)] }
   }
   const own = part.tests ?? tests([])
   return { ...part, tests: { ...own, files: [...own.files, ...files] } }

@@ -15,7 +15,7 @@ import { ROWS } from './table.mjs'
 
 const E2E_TIERS = ['simulated', 'images', 'release', 'gpu-machine', 'nodes', 'cluster']
 /** What `npm run e2e` runs without options. */
-const OF_E2E = ROWS.filter(({ tier, when }) => E2E_TIERS.includes(tier) && when !== 'named').map(({ file }) => file)
+const OF_E2E = ROWS.filter(({ tier, isNamed }) => E2E_TIERS.includes(tier) && !isNamed).map(({ file }) => file)
 const filesOfAll = (list) => list.flatMap(({ tests }) => (tests === undefined ? [] : expand(tests.files)))
 
 test('each test file is a unit test or has one row in table.txt', () => {
@@ -31,9 +31,9 @@ test('each test file is a unit test or has one row in table.txt', () => {
 test('each row is in a phase of its tier, or runs by name in a part of verify:long', () => {
   const runs = (list, name, file) =>
     list.some((one) => one.name === name && (one.tests?.files ?? one.covers)?.includes(file))
-  for (const { file, tier, when, part } of ROWS) {
-    if (when === 'named' || part !== undefined) assert.ok(runs(parts, part, file), `${file}: no part ${part}`)
-    if (when !== 'named') assert.ok(OF_E2E.includes(file) || runs(phases, tier, file), `${file}: no tier ${tier}`)
+  for (const { file, tier, isNamed, part } of ROWS) {
+    if (isNamed || part !== undefined) assert.ok(runs(parts, part, file), `${file}: no part ${part}`)
+    if (!isNamed) assert.ok(OF_E2E.includes(file) || runs(phases, tier, file), `${file}: no tier ${tier}`)
   }
   for (const { name, tests, commands } of parts) assert.ok((tests?.files ?? commands)?.length > 0, `${name} is empty`)
 })

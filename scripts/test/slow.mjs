@@ -12,9 +12,9 @@ const ALL = 'all'
  * @type {Readonly<Record<string, 'all' | readonly string[]>>}
  */
 export const SLOW = Object.fromEntries(
-  ROWS.filter(({ when, slowTitles }) => when !== 'ci' || slowTitles.length > 0).map(({ file, when, slowTitles }) => [
+  ROWS.filter(({ level, slowTitles }) => level !== 'ci' || slowTitles.length > 0).map(({ file, level, slowTitles }) => [
     file,
-    when === 'ci' ? slowTitles : ALL,
+    level === 'ci' ? slowTitles.map(({ pattern }) => pattern) : ALL,
   ]),
 )
 
@@ -27,14 +27,23 @@ export function runsInCi(file) {
 }
 
 /**
+ * Whether the level release runs a file. It runs the whole file, because a slow test may build on those before it.
+ * @param {string} file
+ */
+export function runsInRelease(file) {
+  const row = rowOf(file)
+  return row !== undefined && [row, ...row.slowTitles].some(({ level }) => level === 'release')
+}
+
+/**
  * Why a run of a file contradicts its row: the table says that CI runs it, and all its tests have skipped themselves.
  * @param {string} file
  * @param {{passed: number, failed: number}} counts
  * @returns {string | undefined}
  */
 export function emptyRunProblem(file, { passed, failed }) {
-  if (passed + failed > 0 || rowOf(file)?.when !== 'ci') return undefined
-  return 'it ran no test, but scripts/test/table.txt says ci: give this machine what it skips for, or write slow there'
+  if (passed + failed > 0 || rowOf(file)?.level !== 'ci') return undefined
+  return 'it ran no test, but scripts/test/table.txt says ci: give this machine what it skips for, or give it another level'
 }
 
 /**

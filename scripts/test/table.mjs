@@ -8,16 +8,18 @@ import { readFileSync } from 'node:fs'
  * @typedef {object} Row
  * @property {string} file or the folder of tests that one program runs
  * @property {string} tier
- * @property {string} when `ci`, `slow` or `named`
+ * @property {string} level `ci`, `release` or `extended`
+ * @property {boolean} isNamed it runs only by its name, or in its part
  * @property {boolean} needsIdle
- * @property {number | undefined} seconds
+ * @property {number | undefined} seconds at its own level
+ * @property {number | undefined} wholeSeconds of a row of CI, with its slow tests
  * @property {string | undefined} part of `npm run verify:long`
  * @property {string[]} inputs paths, with the sets resolved
- * @property {string[]} slowTitles patterns
+ * @property {{level: string, pattern: string}[]} slowTitles the tests that CI leaves out of a file that it runs
  */
 
 export const TABLE_FILE = new URL('./table.txt', import.meta.url)
-const ROW = /^(\S+) +(\S+) +(ci|slow|named) +(idle|shared) +(\d+|\?) +(\S+)(.*)$/
+const ROW = /^(\S+) +(\S+) +(ci|release|extended) +(idle|shared|named) +(\d+|\?)(?:\/(\d+))? +(\S+)(.*)$/
 
 /**
  * @param {string} text
@@ -30,11 +32,11 @@ export function parseTable(text) {
   const pathsOf = (words = '') => (words.match(/\S+/g) ?? []).flatMap((word) => sets.get(word) ?? word)
   for (const [index, line] of text.split('\n').entries()) {
     const [, set, members] = /^(@\S+) += (.*)/.exec(line) ?? []
-    const [, title] = /^ +slow: (.+)/.exec(line) ?? []
+    const [, level = '', pattern] = /^ +(release|extended): (.+)/.exec(line) ?? []
     const row = ROW.exec(line)
     if (/^(#|$)/.test(line)) continue
     if (set !== undefined) sets.set(set, pathsOf(members))
-    else if (title !== undefined) rows.at(-1)?.slowTitles.push(title)
+    else if (pattern !== undefined) rows.at(-1)?.slowTitles.push({ level, pattern })
     else if (row !== null) rows.push({ ...cellsOf(row), inputs: pathsOf(row.at(-1)), slowTitles: [] })
     else throw new SyntaxError(`scripts/test/table.txt:${index + 1} is not a row: ${line}`)
   }
@@ -42,13 +44,15 @@ export function parseTable(text) {
 }
 
 /** @param {RegExpExecArray} match */
-function cellsOf([, file = '', tier = '', when = '', machine, seconds, part]) {
+function cellsOf([, file = '', tier = '', level = '', machine, seconds, wholeSeconds, part]) {
   return {
     file,
     tier,
-    when,
-    needsIdle: machine === 'idle',
+    level,
+    isNamed: machine === 'named',
+    needsIdle: machine !== 'shared',
     seconds: seconds === '?' ? undefined : Number(seconds),
+    wholeSeconds: wholeSeconds === undefined ? undefined : Number(wholeSeconds),
     part: part === '-' ? undefined : part,
   }
 }
@@ -65,7 +69,7 @@ export function rowOf(file) {
 
 /**
  * The files whose rows have all the given values.
- * @param {Partial<Pick<Row, 'tier' | 'when' | 'part'>>} wanted
+ * @param {Partial<Pick<Row, 'tier' | 'isNamed' | 'part'>>} wanted
  * @returns {string[]}
  */
 export function filesWith(wanted) {
@@ -79,20 +83,21 @@ export function filesWith(wanted) {
  * @returns {string[]}
  */
 export function filesOfTier(tier) {
-  return filesWith({ tier }).filter((file) => rowOf(file)?.when !== 'named')
+  return filesWith({ tier, isNamed: false })
 }
 
 /**
  * The table's text with new times. Other rows keep theirs.
  * @param {string} text
- * @param {ReadonlyMap<string, number>} seconds by file
+ * @param {ReadonlyMap<string, number>} seconds by file, and by `FILE/whole` for a file of CI with its slow tests
  * @returns {string}
  */
 export function withSeconds(text, seconds) {
   const rewrite = (/** @type {string} */ line) => {
-    const measured = seconds.get(ROW.exec(line)?.[1] ?? '')
-    if (measured === undefined) return line
-    return line.replace(/ +(\d+|\?)(?= )/, (cell) => ` ${measured}`.padStart(cell.length))
+    const [, file, , , , own, whole] = ROW.exec(line) ?? []
+    if (file === undefined) return line
+    const times = [seconds.get(file) ?? own, seconds.get(`${file}/whole`) ?? whole].filter((one) => one !== undefined)
+    return line.replace(/ +[\d?/]+(?= )/, (cell) => ` ${times.join('/')}`.padStart(cell.length))
   }
   return text.split('\n').map(rewrite).join('\n')
 }

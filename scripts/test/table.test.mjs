@@ -53,13 +53,15 @@ test('records the latest time of a run like that of CI, and keeps all else', (t)
   t.after(() => rmSync(folder, { recursive: true }))
   const [log, table] = [join(folder, 'log'), join(folder, 'table')]
   const file = 'relay/test/whip.test.ts'
-  const text = `${file} sockets ci shared   ? - relay\n  slow: 3 times\nb.test.ts process ci idle 7 -\n`
+  const inRelease = ROWS.find(({ slowTitles }) => slowTitles[0]?.level === 'release')?.file ?? ''
+  const text = `${file} sockets ci shared   ? - relay\n  extended: 3 times\n${inRelease} process ci idle    7 -\n`
   writeFileSync(table, text)
   logTime(file, 5_000, { ci: true }, log)
   logTime(file, 11_200, { ci: true }, log)
   logTime(file, 99_000, { ci: false }, log)
-  assert.equal(recordTimes(log, table), 1)
-  assert.equal(readFileSync(table, 'utf8'), text.replace(' ?', '12'))
+  logTime(inRelease, 30_000, { long: true }, log)
+  assert.equal(recordTimes(log, table), 2)
+  assert.equal(readFileSync(table, 'utf8'), text.replace(' ?', '12').replace('   7', '7/30'))
 })
 
 test('unmeasured files start first, then the longest', () => {

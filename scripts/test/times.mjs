@@ -5,12 +5,13 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { root } from '../setup/paths.mjs'
+import { runsInRelease } from './slow.mjs'
 import { rowOf, TABLE_FILE, withSeconds } from './table.mjs'
 
 export const TIMES_LOG = join(root, 'build', 'test-times.txt')
 
 /**
- * Logs a time, unless the run had other tests of the file than the table's time is for.
+ * Logs a time, unless the table has no place for a run of these tests of the file.
  * @param {string} file
  * @param {number} ms
  * @param {{ci?: boolean, long?: boolean}} [options] of the run
@@ -18,9 +19,10 @@ export const TIMES_LOG = join(root, 'build', 'test-times.txt')
  */
 export function logTime(file, ms, { ci = false, long = false } = {}, log = TIMES_LOG) {
   const row = rowOf(file)
-  if (row === undefined || (row.when === 'ci' && (long || (row.slowTitles.length > 0 && !ci)))) return
+  const isBeyondCi = row?.level === 'ci' && (long || (row.slowTitles.length > 0 && !ci))
+  if (row === undefined || (isBeyondCi && !runsInRelease(file))) return
   mkdirSync(dirname(log), { recursive: true })
-  appendFileSync(log, `${file} ${Math.ceil(ms / 1000)}\n`)
+  appendFileSync(log, `${file}${isBeyondCi ? '/whole' : ''} ${Math.ceil(ms / 1000)}\n`)
 }
 
 /**
