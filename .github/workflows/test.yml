@@ -1,50 +1,61 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs `npm test` and four other tiers side by side: for pull requests, and for the release workflow.
+# Runs the tiers of CI side by side: for pull requests, and for the release workflow. The run on main fills the caches,
+# because a pull request cannot read those of another one.
 name: test
 
 on:
   pull_request:
+  push:
+    branches: [main]
   workflow_call:
 
 permissions: {}
 
-jobs:
-  test:
-    name: npm test
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    permissions:
-      contents: read
-    # Tests make namespaces, and Chromium needs more shared memory than Docker's 64 MB.
-    container: { image: "debian:12", options: --privileged --init --shm-size 1g }
-    steps:
-      - name: Programs that a clone needs
-        run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates git nodejs npm
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: { persist-credentials: false }
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: npm test
+env:
+  # On the host's disk, because images and containerd cannot keep their layers on the container's overlay.
+  NESTRI_CACHE: /nestri/cache
 
+jobs:
   tiers:
     name: ${{ matrix.tier }}
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { tier: API server, command: npm test -- --ci --only api-server }
-          - { tier: saves and sockets, command: npm test -- --ci --only sockets }
+          - { tier: checks, command: npm test }
+          - { tier: api-server, command: npm test -- --ci --only api-server }
+          - { tier: sockets, command: npm test -- --ci --only sockets }
+          - { tier: native, command: "npm test -- --ci --only tidy,native" }
           - { tier: chart, command: npm run e2e -- --ci --only chart }
-          - { tier: C++, command: "npm test -- --ci --only tidy,native" }
+          - { tier: kubelet, command: "npm run e2e -- --ci --only play,mesh,saves,wake,gpu,library,rights" }
+          - { tier: install, command: "npm run e2e -- --ci --only install,upgrade-page" }
     runs-on: ubuntu-24.04
-    # Two of them compile Kubernetes first.
+    # Without a cache, four of them compile Kubernetes first.
     timeout-minutes: 90
     permissions:
       contents: read
-    container: { image: "debian:12", options: --privileged --init --shm-size 1g }
+    # Tests make namespaces and cgroups, and Chromium needs more shared memory than Docker's 64 MB.
+    container:
+      image: debian:12
+      options: --privileged --init --shm-size 1g --cgroupns host
+      volumes: ["/mnt/nestri:/nestri"]
     steps:
       - name: Programs that a clone needs
-        run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates git nodejs npm
+        run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates git nodejs npm zstd
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: { persist-credentials: false }
+        # The upgrade builds the images of the last release from its commit.
+        with: { persist-credentials: false, fetch-depth: 0 }
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # Each entry has a hash of its sources in its name, so an older cache is never wrong, only incomplete.
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: |
+            /nestri/cache/ccache
+            /nestri/cache/images-of-*
+            /nestri/cache/kube
+            /nestri/cache/mediasoup-worker
+            /nestri/cache/node
+            /nestri/cache/tidy
+          key: ${{ matrix.tier }}-${{ hashFiles('package-lock.json', 'tools/cluster/modules/**', 'tools/cluster/src/tools/**', 'relay/worker/**', 'scripts/setup/**', 'e2e/released/releases.json') }}
+          restore-keys: ${{ matrix.tier }}-
       - run: ${{ matrix.command }}

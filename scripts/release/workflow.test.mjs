@@ -11,7 +11,8 @@ import { readArguments } from './options.mjs'
 
 const { env, permissions, jobs } = parse(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8'))
 const tests = parse(readFileSync(join(root, '.github/workflows/test.yml'), 'utf8'))
-const steps = [...Object.values(jobs), tests.jobs.test].flatMap((job) => job.steps ?? [])
+const steps = [...Object.values(jobs), tests.jobs.tiers].flatMap((job) => job.steps ?? [])
+const commands = tests.jobs.tiers.strategy.matrix.include.map(({ command }) => command)
 
 test('actions of others are taken by their commit, and no job has rights that it does not name', () => {
   const actions = steps.flatMap(({ uses }) => uses ?? [])
@@ -30,19 +31,35 @@ test('the workflow types npm run release as it is', () => {
 })
 
 test('pull requests run npm test, and every job of a release waits for it', () => {
-  assert.deepEqual(Object.keys(tests.on), ['pull_request', 'workflow_call'])
-  assert.equal(tests.jobs.test.steps.at(-1).run, 'npm test')
+  assert.deepEqual(Object.keys(tests.on), ['pull_request', 'push', 'workflow_call'])
+  assert.ok(commands.includes('npm test'))
   const firstOf = (job) => (job.needs === undefined ? job : firstOf(jobs[job.needs]))
   for (const job of Object.values(jobs)) assert.equal(firstOf(job).uses, './.github/workflows/test.yml')
 })
 
+test('a release waits for every journey that CI runs on a kubelet', () => {
+  const journeys = commands.flatMap(
+    (command) => /^npm run e2e -- --ci --only (\S+)$/.exec(command)?.[1].split(',') ?? [],
+  )
+  const rows = ROWS.filter(({ tier, level }) => tier === 'cluster' && level === 'ci')
+  assert.deepEqual(
+    rows.filter(({ file }) => !journeys.some((name) => file === `e2e/cluster/${name}.test.ts`)),
+    [],
+  )
+  assert.equal(tests.jobs.tiers['continue-on-error'], undefined)
+})
+
+test('the jobs cache Kubernetes and the media worker', () => {
+  const { path } = tests.jobs.tiers.steps.find(({ uses }) => uses?.startsWith('actions/cache@')).with
+  for (const name of ['kube', 'mediasoup-worker']) assert.ok(path.includes(`${tests.env.NESTRI_CACHE}/${name}\n`), name)
+})
+
 test('pull requests run every test of saves in packages/homes', () => {
-  const commands = tests.jobs.tiers.strategy.matrix.include.map(({ command }) => command)
   const tiers = commands.flatMap((command) => /^npm test -- --ci --only (\S+)$/.exec(command)?.[1].split(',') ?? [])
   const rows = ROWS.filter(({ file }) => file.startsWith('packages/homes/'))
   assert.ok(rows.length > 0)
   assert.deepEqual(
-    rows.filter(({ tier, when }) => when !== 'ci' || !tiers.includes(tier)),
+    rows.filter(({ tier, level }) => level !== 'ci' || !tiers.includes(tier)),
     [],
   )
 })
