@@ -17,8 +17,15 @@ import { applyStrictly, NAMESPACE, objectsOf, personEnv } from './helm.ts'
 import type { Rendered } from './helm.ts'
 
 const run = promisify(execFile)
-const PAGES = ['docs/install.md', 'docs/networking.md', 'docs/operations.md', 'docs/monitoring.md', 'docs/nas.md']
-const blocks = (await Promise.all(PAGES.map(blocksOf))).flat()
+const PAGES = ['install', 'platforms', 'networking', 'operations', 'monitoring', 'nas'].map((name) => `docs/${name}.md`)
+/** Sections whose scripts need bound volumes, which this server does not have. */
+const NEED_VOLUMES = new Set(['Back up with other tools', 'Restore with other tools', 'If something is missing'])
+const blocks = [
+  ...(await Promise.all(PAGES.map(blocksOf))).flat(),
+  // The other blocks of these pages need pods or a node.
+  ...(await blocksOf('docs/cluster-backups.md')).filter(({ heading }) => NEED_VOLUMES.has(heading)),
+  ...(await blocksOf('docs/maintenance.md')).filter(({ text }) => text.includes('kind: PodDisruptionBudget')),
+]
 /** Types of the conditions that rooms and relays have. */
 const conditions = [...(await readFile(`${ROOT}docs/errors.md`, 'utf8')).matchAll(/^### (\w+)$/gm)].map(
   ([, type]) => type,
@@ -28,16 +35,14 @@ const LINK = 'https://play.example.org/?room=games.racer#token=x'
 const STEP_WITHIN_MS = 60_000
 /** Programs of others: only a person with their machine or account can run them. */
 const OTHERS = new Set(['aws', 'curl', 'docker', 'eksctl', 'export', 'for', 'gcloud'])
-/** Sections whose scripts need bound volumes, which this server does not have. */
-const NEED_VOLUMES = new Set(['Backups', 'Restoring'])
 /** Kinds that cert-manager and GKE bring. */
 const FOREIGN_KINDS: [group: string, kind: string][] = [
   ['cert-manager.io', 'Issuer'],
   ['cloud.google.com', 'BackendConfig'],
   ['networking.gke.io', 'ManagedCertificate'],
 ]
-/** They need running pods. nas-recipe.test.ts and gpu-access.test.ts of e2e/cluster run them. */
-const NEEDS_PODS = /^(kubectl exec|node scripts\/nestri\.mjs|npm run doctor -- --namespace) /
+/** They need running pods. install.test.ts, nas-recipe.test.ts and gpu-access.test.ts of e2e/cluster run them. */
+const NEEDS_PODS = /^(kubectl exec|kubectl get nodes|node scripts\/nestri\.mjs|npm run doctor -- --namespace) /
 /** Manifests of others, which are in the internet. */
 const NEEDS_INTERNET = /^kubectl apply .*-[fk] '?https:/
 /** Options of `npm run images` that a value follows. */

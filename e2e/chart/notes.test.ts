@@ -119,7 +119,7 @@ test("the README's commands lead from an empty cluster to a GPU room, a link and
       .map(({ text }) => text)
       .join('')
   const commands = commandsOfBlock(textOf('sh')).filter((command) => /^(helm|kubectl) /.test(command))
-  const [install = '', apply = '', link = '', applyGpuRoom = '', list = '', monitor = '', ...more] = commands
+  const [install = '', apply = '', link = '', list = '', monitor = '', ...more] = commands
   assert.deepEqual(more, [])
 
   await using api = await startApiServer()
@@ -129,7 +129,7 @@ test("the README's commands lead from an empty cluster to a GPU room, a link and
 
   assert.match(await shell(install), /STATUS: deployed/)
   for (const plural of ['nestrirooms', 'nestrirelays']) await waitEstablished(api, `${plural}.nestri.io`)
-  for (const command of [apply, applyGpuRoom]) await shell(command)
+  await shell(apply)
   const stored = await api.request('GET', `/apis/nestri.io/v1alpha1/namespaces/${NAMESPACE}/nestrirooms/racer`)
   assert.partialDeepStrictEqual(stored.json, objectsOf(textOf('yaml'))[0])
 
@@ -141,9 +141,9 @@ test("the README's commands lead from an empty cluster to a GPU room, a link and
 
   const table = await shell(list)
   assert.deepEqual(textOf('text').split('\n')[0]?.split(/ +/), table.split('\n')[0]?.split(/ +/))
-  assert.match(table, /^doom .*\nracer .* exclusive /m)
+  assert.match(table, /^racer .* exclusive /m)
 
-  const body = { metadata: { name: 'doom-invites' }, stringData: { 'player-link': LINK } }
+  const body = { metadata: { name: 'racer-invites' }, stringData: { 'player-link': LINK } }
   await api.request('POST', `/api/v1/namespaces/${NAMESPACE}/secrets`, { body })
   assert.equal(await shell(link), LINK)
 

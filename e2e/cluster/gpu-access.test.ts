@@ -5,11 +5,9 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmod, chown, readFile, rename, rm, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { chmod, chown, readFile } from 'node:fs/promises'
 import { text } from 'node:stream/consumers'
 import { after, before, describe } from 'node:test'
-import { openTestGpu } from '@nestri/gpu-drivers'
 import { waitFor } from '@nestri/runtime'
 import '@nestri/testing/end-process'
 import { openPage, SMALL_WINDOW } from '../support/browser.ts'
@@ -25,59 +23,22 @@ import {
   roomOf,
   roomSays,
 } from '../support/cluster/rooms.ts'
-import { install, openNamespace, openSuite, runLocal, step, type Suite } from '../support/cluster/suite.ts'
+import { install, openNamespace, openSuite, step } from '../support/cluster/suite.ts'
+import { GROUP, plugCardIn, RESOURCE } from '../support/cluster/test-card.ts'
 import { ROOT } from '../support/config.ts'
 import { reacts, showsPicture } from '../support/game-picture.ts'
 
 const NAMESPACE = 'e2e-gpu-access'
-/** The cluster's device plugin has two of these. */
-const RESOURCE = 'example.com/resource'
-const GROUP = 993
-/** Where the node has the test driver. */
-const ON_NODE = '/var/lib/test-gpu'
 const ROOM = { flavor: 'demo', capture: 'auto', gpu: { mode: 'exclusive' } }
 const UDEV_RULE = 'SUBSYSTEM=="drm", KERNEL=="renderD*", MODE="0666"'
 const TURN = { press: { key: 'ArrowLeft' }, back: 'never', share: 0.1, times: 1 } as const
 
-/** Makes both devices of the plugin a Radeon, and returns the path of its render node. */
-async function plugCardIn({ cluster }: Suite, stack: AsyncDisposableStack): Promise<string> {
-  assert.ok(cluster, 'this journey changes the node, so it needs a cluster of its own')
-  using gpu = await openTestGpu(['amd'])
-  const folder = join(cluster.root, ON_NODE)
-  await rm(folder, { recursive: true, force: true })
-  await runLocal('cp', ['-a', gpu.folder, folder])
-  const paths = {
-    '': '/usr/src',
-    '/root/dev/dri': '/dev/dri',
-    '/root/sys/class': '/sys/class',
-    '/root/sys/module': '/sys/module',
-  }
-  const containerEdits = {
-    // Each pod keeps a registry of its own, as with a real card.
-    env: gpu.withCards.slice(gpu.withCards.indexOf('env') + 1).filter((one) => !one.startsWith('GST_REGISTRY')),
-    mounts: Object.entries(paths).map(([from, to]) => ({
-      hostPath: ON_NODE + from,
-      containerPath: to,
-      options: ['bind'],
-    })),
-  }
-  const file = `/proc/${await cluster.initPid()}/root/run/cdi/example.com.json`
-  const replace = async (content: string): Promise<void> => {
-    await writeFile(`${file}.new`, content)
-    await rename(`${file}.new`, file)
-  }
-  const original = await readFile(file, 'utf8')
-  await replace(JSON.stringify({ ...(JSON.parse(original) as object), containerEdits }))
-  stack.defer(async () => await replace(original))
-  return join(folder, 'root/dev/dri/renderD128')
-}
-
-/** What the README's `helm install` sets, besides the registry. */
+/** What the README's `helm install` sets, besides the registry and the watched namespaces. */
 async function readmeValues(): Promise<string[]> {
   const [command = ''] = /^helm install nestri (?:.*\\\n)*.*/m.exec(await readFile(`${ROOT}README.md`, 'utf8')) ?? []
   return [...command.matchAll(/--set (\S+)/g)]
     .map(([, value = '']) => value)
-    .filter((one) => !one.startsWith('images.'))
+    .filter((one) => !/^'?(images|operator)\./.test(one))
 }
 
 const suite = await openSuite()
@@ -149,7 +110,6 @@ describe('a card that only its group may open', () => {
 
   before(async () => {
     renderNode = await plugCardIn(suite, stack)
-    await setDevice(GROUP, 0o660)
     await installWith()
     stack.defer(async () => await install(suite))
     stack.use(await openNamespace(suite, NAMESPACE, { 'pod-security.kubernetes.io/enforce': 'restricted' }))

@@ -4,18 +4,15 @@
 // pull, the node no longer starts the same images under their preloaded names.
 
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
-import { mkdtempDisposable, readFile, symlink } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe } from 'node:test'
-import { promisify } from 'node:util'
 import { type Cluster, parseAuditLog } from '@nestri/cluster'
 import { buildImages, RELEASE } from '@nestri/deploy'
 import type { Page } from 'playwright-core'
 import { blocksOf } from '../chart/document.ts'
 import { viewerPlace } from '../support/cluster/place.ts'
-import { openRegistry, type Registry } from '../support/cluster/registry.ts'
+import { openRegistry, type Registry, typeCommands } from '../support/cluster/registry.ts'
 import {
   inRunner,
   linksOf,
@@ -88,18 +85,7 @@ async function assertVersion(version: string, room: string): Promise<void> {
 async function followPage(valuesFlag: string): Promise<string> {
   const block = (await blocksOf('docs/upgrading.md')).find(({ heading }) => heading === 'A cluster')
   assert.ok(block)
-  await using bin = await mkdtempDisposable(join(tmpdir(), 'nestri-bin-'))
-  for (const [name, path] of Object.entries(suite.programs)) await symlink(path, join(bin.path, name))
-  const env = {
-    ...process.env,
-    ...registry.env,
-    KUBECONFIG: suite.kubeconfig,
-    PATH: `${bin.path}:${process.env['PATH']}`,
-  }
-  const script = block.text
-    .replaceAll('registry.example.org', registry.host)
-    .replace('--reset-then-reuse-values', valuesFlag)
-  return (await promisify(execFile)('sh', ['-ec', script], { cwd: ROOT, env })).stdout
+  return await typeCommands(suite, registry, block.text.replace('--reset-then-reuse-values', valuesFlag))
 }
 
 async function installRelease(): Promise<void> {
@@ -139,7 +125,7 @@ function journey(valuesFlag: string): void {
     assert.match(game, /^\d+ \d+$/)
     assert.match(
       await followPage(valuesFlag),
-      new RegExp(`^nestri-operator-\\S+ +${registry.host}/nestri/operator:${VERSION}$`, 'm'),
+      new RegExp(`^nestri-operator-\\S+ +registry.example.org/nestri/operator:${VERSION}$`, 'm'),
     )
   })
 

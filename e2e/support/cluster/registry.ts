@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // A container registry that this machine pushes to and a cluster's node pulls from, under one name.
 
-import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { execFile } from 'node:child_process'
+import { mkdtempDisposable, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import type { Cluster } from '@nestri/cluster'
 import { freePorts, waitFor } from '@nestri/runtime'
 import { startProgram } from '@nestri/testing'
+import { ROOT } from '../config.ts'
+import type { Suite } from './suite.ts'
 
 export interface Registry extends AsyncDisposable {
   host: string
@@ -37,4 +41,17 @@ export async function openRegistry(cluster: Cluster): Promise<Registry> {
     env: { CONTAINERS_REGISTRIES_CONF: clientFile },
     [Symbol.asyncDispose]: async () => await opened.disposeAsync(),
   }
+}
+
+/**
+ * Runs a guide's commands in a shell, with this registry in place of registry.example.org. Returns their standard output,
+ * with the guide's name for the registry.
+ */
+export async function typeCommands(suite: Suite, { host, env }: Registry, script: string): Promise<string> {
+  await using bin = await mkdtempDisposable(join(tmpdir(), 'nestri-bin-'))
+  for (const [name, path] of Object.entries(suite.programs)) await symlink(path, join(bin.path, name))
+  const variables = { ...process.env, ...env, KUBECONFIG: suite.kubeconfig, PATH: `${bin.path}:${process.env['PATH']}` }
+  const words = ['-ec', script.replaceAll('registry.example.org', host)]
+  const { stdout } = await promisify(execFile)('sh', words, { cwd: ROOT, env: variables })
+  return stdout.replaceAll(host, 'registry.example.org')
 }
