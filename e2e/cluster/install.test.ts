@@ -27,7 +27,7 @@ import {
 import { plugCardIn, RESOURCE } from '../support/cluster/test-card.ts'
 import { ROOT } from '../support/config.ts'
 import { isAsShown } from '../support/expected-output.ts'
-import { reacts, showsPicture } from '../support/game-picture.ts'
+import { happens, reacts, showsPicture } from '../support/game-picture.ts'
 import { click, until } from '../support/library/pages.ts'
 
 const PAGE = 'docs/install.md'
@@ -56,7 +56,6 @@ const cluster = suite.cluster ?? assert.fail('this journey changes the node, so 
 const { kubectl } = suite
 const blocks = await blocksOf(PAGE)
 const stack = new AsyncDisposableStack()
-after(async () => await stack.disposeAsync())
 
 const registry = stack.use(await openRegistry(cluster))
 const room = join(stack.use(await mkdtempDisposable(join(tmpdir(), 'nestri-install-'))).path, 'gpu-room.json')
@@ -75,6 +74,8 @@ async function type(script: string): Promise<string> {
     .replace(String.raw`amd\.com/gpu`, RESOURCE.replace('.', String.raw`\.`))
     .replace('--set sandbox.enforce', `--set 'gpu.resources.amd={${RESOURCE}}' $&`)
     .replace('examples/gpu-room.yaml', room)
+    // The test card draws nothing, which the status rightly reports as a fault.
+    .replace(/nestri\.mjs status .*/, '$& || [ $? = 1 ]')
   // A terminal also shows the progress of a build.
   return await typeCommands(suite, registry, script.startsWith('npm ') ? `exec 2>&1; ${adapted}` : adapted)
 }
@@ -90,8 +91,9 @@ async function follow(number: number, afterEach?: (printed: string) => Promise<v
       own[at + 1]?.language === 'text' ? (own[at + 1]?.text ?? '') : assert.fail(`no output follows ${text}`)
     let printed = ''
     const matches = async (): Promise<boolean> => isAsShown((printed = await type(text)), shown)
-    const hasMatched = READS.test(text) ? await until('it', matches, 45_000).catch(() => false) : await matches()
+    const hasMatched = READS.test(text) ? await happens(matches, 45_000) : await matches()
     assert.ok(hasMatched, `${text}printed:\n${printed}\nbut the page shows:\n${shown}`)
+    console.log(`$ ${text}${printed.replace(/token=.*/, 'token=…')}`)
     await afterEach?.(printed)
   }
 }
@@ -116,6 +118,8 @@ async function targetsOf(name: string, job: string, portName: string) {
 }
 
 describe(PAGE, () => {
+  after(async () => await stack.disposeAsync())
+
   step('has each command of the README', async () => {
     const commandsIn = (some: typeof blocks): string[] =>
       some.flatMap(({ language, text }) => (language === 'sh' ? commandsOf(text) : []))
