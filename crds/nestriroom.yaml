@@ -401,7 +401,7 @@ spec:
                     adaptiveResolution:
                       type: boolean
                       default: true
-                      description: Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner.
+                      description: Scales the video down while the connection is too slow for its size. The desktop keeps its size. A change applies from the next runner.
                     maxSize:
                       type: string
                       maxLength: 9
@@ -410,7 +410,7 @@ spec:
                     secondRendition:
                       type: boolean
                       default: true
-                      description: Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner.
+                      description: Runs a second encoder while a viewer's connection is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner.
                     bitrateKbps:
                       type: integer
                       format: int32
@@ -728,7 +728,7 @@ spec:
                     folders:
                       type: array
                       maxItems: 512
-                      description: Folders and files that the game sees besides its own folder. On a cluster, they are paths below library.mountPath, and hide the rest of that volume if the sandbox is enforced.
+                      description: Folders and files that the game sees besides its own folder. On a cluster, they are paths below storage.library.mountPath, and hide the rest of the games volume if the sandbox is enforced.
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys: [path]
                       items:
@@ -739,7 +739,7 @@ spec:
                             type: string
                             maxLength: 1024
                             pattern: ^~?/[^\x00-\x1f]*$
-                            description: An absolute path, or one that starts with ~/ for your own home folder.
+                            description: An absolute path, or one that starts with ~/ for your home directory.
                           readOnly: {type: boolean, default: true, description: "Whether the game can only read it."}
                     saves:
                       type: object
@@ -782,7 +782,7 @@ spec:
                     library:
                       type: object
                       default: {}
-                      description: Game files that rooms share.
+                      description: The games volume, with installed games that rooms share.
                       properties:
                         existingClaim: {type: string, maxLength: 253, default: "", description: "PersistentVolumeClaim with the files. Empty mounts none."}
                         mirrorMiB:
@@ -1039,7 +1039,7 @@ spec:
                     drawing:
                       type: array
                       maxItems: 4
-                      description: "Which kinds of games the GPU draws, by a trial frame of each. Kinds whose libraries the image lacks are left out."
+                      description: "Which kinds of games the GPU draws, by a trial frame of each. Kinds whose shared libraries the image lacks are left out."
                       items:
                         type: object
                         required: [api, bits, onGPU]

@@ -1,4 +1,4 @@
-# A relay at home, behind a router: kubectl apply -n nestri -f examples/home-relay.yaml
+# A relay on your local network, behind a router: kubectl apply -n nestri -f examples/home-relay.yaml
 # Replace the name and the address. In the router, forward these ports to the machine, with the same numbers on both sides:
 #   30088 TCP            the page
 #   30089 UDP and TCP    video, sound and input
@@ -16,5 +16,5 @@ spec:
     nodePorts: {endpoint: 30088, media: 30089}
     addresses:
       - home.example.org
-      # The machine's own address, for players at home.
+      # The machine's own address, for players on your local network.
       - 192.168.1.10

@@ -1,5 +1,5 @@
 # Games that are installed once, for many rooms: kubectl apply -n nestri -f examples/library.yaml
-# This room fills the volume. Other rooms name it, too, and can only read it; docs/storage.md shows one.
+# This room fills the games volume. Other rooms name it, too, and can only read it; docs/storage.md shows one.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -19,7 +19,7 @@ metadata:
 spec:
   flavor: custom
   runner:
-    # A file manager, which also starts installers. Drive Z: has the library in the folder games.
+    # A file manager, which also starts installers. Drive Z: has the games volume in the folder games.
     launchCommand: [wine, winefile]
   gpu:
     mode: auto

@@ -64,4 +64,4 @@ spec:
     nodePorts: {endpoint: 30088, media: 30089}
     # The router forwards to one node, and the relay may run on another.
     externalTrafficPolicy: Cluster
-    addresses: [play.example.org, 192.168.1.10] # EDIT: your name, and that node's address for players at home
+    addresses: [play.example.org, 192.168.1.10] # EDIT: your name, and that node's address for players on your local network

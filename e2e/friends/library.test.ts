@@ -39,7 +39,7 @@ test("a public relay serves one home's library from behind carrier-grade NAT, an
   const other = await lab.nestri(lab.server, ['relay', '--add-home', 'other']).says(/--relay '(.*)'$/)
   assert.match(
     await lab.nestri(lab.friend, ['start', games, '--relay', other]).ended(),
-    /already serves the library of another home/,
+    /already serves the library of another site/,
   )
 
   await lab.nestri(lab.home, ['start', games, '--relay', '--without-sandbox']).says(HOST_LINK)

@@ -53,7 +53,7 @@ for (const speaks of ['igd2', 'pmp'] as const) {
     const words = ['start', await addGames(lab), '--internet', '--port', '50000', '--moonlight']
     const library = lab.nestri(lab.home, words)
     const page = await signIn(await lab.browser(lab.home), await library.says(HOST_LINK), DEVICE)
-    const port = Number(await library.says(/at home, and 11\.0\.0\.2:(\d+) elsewhere \(/))
+    const port = Number(await library.says(/on your local network, and 11\.0\.0\.2:(\d+) elsewhere \(/))
     await using app = await MoonlightApp.start({ address: '11.0.0.2', port, network: lab.friend })
     await pairAndPlay(app, page)
 
@@ -68,7 +68,7 @@ test('with --relay, it says that apps play at home only, and they do', { skip },
   const { line } = await startRelay(lab)
   const library = lab.nestri(lab.home, ['start', await addGames(lab), '--relay', line, '--moonlight'])
   const page = await signIn(await lab.browser(lab.neighbour), await library.says(HOST_LINK))
-  await library.says(/Moonlight works at home only/)
+  await library.says(/Moonlight works only on your local network/)
   await using app = await MoonlightApp.start({ ...(await discover(lab)), network: lab.neighbour })
   await pairAndPlay(app, page)
 })

@@ -86,7 +86,7 @@ test("links survive restarts of room and relay, also a player's invitation, and 
     .waitFor()
   await after.ended()
   const refused = lab.nestri(lab.home, ['start', roomFile(lab), '--relay'])
-  assert.match(await refused.ended(), /does not accept the key of home home[^]*--add-home/)
+  assert.match(await refused.ended(), /does not accept the relay key of site home[^]*--add-home/)
 })
 
 test('a certificate is renewed during play, and the player stays connected', { skip }, async () => {

@@ -55,7 +55,7 @@ test('with another port the certificate comes by port 80, and it and the links a
   await plays(lab, await visit(await lab.browser(), first.play))
   assert.match(second.own, /^https:\/\/192\.168\.77\.10:9000\/#/)
   await hasVideo(await visit(await lab.browser(lab.home), second.own, true))
-  await second.says(/somebody \(link host, at home\) has video/)
+  await second.says(/somebody \(link host, on your local network\) has video/)
 })
 
 test('after the router restarts with a new address, a new link is printed', { skip }, async () => {

@@ -69,7 +69,7 @@ test('closing tells the queue, and everybody in a game sees the countdown', TIME
   await pressPlay(bo)
   await showsGame(bo)
   await pressPlay(cy)
-  await sees(cy, 'You are next in line')
+  await sees(cy, 'You are next in the queue')
   const { code } = await command(bo, 'phone-code', {})
   phone = (await openAs(site.browser, PROFILES.iPhone, urlOf(bo, `?scan#guest=${code}`))).page
   await isPlayer(phone, 2)

@@ -97,7 +97,7 @@ test('a failure names its cause', OPTIONS, async () => {
     )
   })
   const { site, host } = library
-  await failsWith(site, host, 'Needy', /needs the library vc99\.dll/)
+  await failsWith(site, host, 'Needy', /needs the shared library vc99\.dll/)
   await inspect(host, 'pc-failure')
   await failsWith(site, host, 'Old', /has 32 bits/)
   await failsWith(site, host, 'Odd', /does not offer the display mode/)

@@ -107,7 +107,7 @@ describe('a library with a gateway', { skip: !LONG && 'it runs in npm run verify
   test("an app waits in the queue, and then gets at most the game's size", async () => {
     await command(scene.host, 'set-limits', LIMITS)
     await command(scene.host, 'play', { game: 'pattern' })
-    await assert.rejects(launch('Pattern', { widthPixels: 1600, heightPixels: 1200 }), /You are next in line/)
+    await assert.rejects(launch('Pattern', { widthPixels: 1600, heightPixels: 1200 }), /You are next in the queue/)
     await Promise.all([app.resume(SMALL), command(scene.host, 'end', {})])
     assert.equal((await plays(app)).video.widthPixels, 320)
   })

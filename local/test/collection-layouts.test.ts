@@ -316,7 +316,7 @@ test('an added folder may be one system, is checked, and stays while its disk is
   for (const [path, reason] of Object.entries({
     usb: /must start with/,
     '~/gone': /gone\/? cannot be used: there is no such file/,
-    '~': /home folder/,
+    '~': /home directory/,
     '~/data': /keys/,
   }))
     await assert.rejects(host.catalog.setFolders([path]), reason)

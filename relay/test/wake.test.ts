@@ -131,7 +131,7 @@ test('the page says that the room is asleep, wakes it with Play, tells the place
   await says(spectator, 'Waking demo')
   await heard(relay)
   await report(relay, { state: 'queued', generation: 1, position: 1, length: 4 })
-  assert.match((await says(player, 'demo waits for its turn'))[1] ?? '', /next in line for a free GPU/)
+  assert.match((await says(player, 'demo waits for its turn'))[1] ?? '', /next in the queue for a free GPU/)
   await report(relay, { state: 'suspended', generation: 1 })
   assert.match((await says(player, 'demo is switched off'))[1] ?? '', /only the host can start it again/)
 

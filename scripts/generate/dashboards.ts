@@ -181,7 +181,7 @@ const STREAM: DashboardSpec = {
       },
       {
         title: 'Dropped frames',
-        text: 'By the stage that dropped them. Drops at capture are normal, because it runs faster than the stream. network: skipped because a line was full.',
+        text: 'By the stage that dropped them. Drops at capture are normal, because it runs faster than the stream. network: skipped because a connection was congested.',
         unit: 'ops',
         queries: { '{{stage}}': rate(relay('runner_frames_dropped_total'), 'stage') },
       },
@@ -295,7 +295,7 @@ const MESH: DashboardSpec = {
     Directory: [
       {
         title: 'Rooms known',
-        text: 'Rooms of the whole mesh as each relay knows them: if the lines stay apart, the mesh disagrees.',
+        text: 'Rooms of the whole mesh as each relay knows them: if the curves stay apart, the mesh disagrees.',
         unit: 'short',
         queries: { '{{pod}}': relay('directory_rooms') },
       },

@@ -17,7 +17,7 @@ function worstRooms(name: string, pick: 'topk' | 'bottomk' = 'topk'): PanelSpec[
 export const LAG_PANELS: readonly PanelSpec[] = [
   {
     title: 'Whose game lags, and why',
-    text: 'Watched rooms that lagged for half of the last two minutes, worst first. game: it draws too few frames. encoder: it cannot keep up. relay: it forwards late, or packets are lost on the way to it. line: a player’s network.',
+    text: 'Watched rooms that lagged for half of the last two minutes, worst first. game: it draws too few frames. encoder: it cannot keep up. relay: it forwards late, or packets are lost on the way to it. line: a player’s connection.',
     unit: 'suffix:×',
     show: 'table',
     columns: {
@@ -54,7 +54,7 @@ export const LAG_PANELS: readonly PanelSpec[] = [
   },
   {
     title: 'Bitrate by room',
-    text: 'The ten lowest. It follows the first player’s line, and falls on a still screen.',
+    text: 'The ten lowest. It follows the first player’s connection, and falls on a still screen.',
     unit: 'bps',
     queries: worstRooms('bitrate_bits_per_second', 'bottomk'),
   },

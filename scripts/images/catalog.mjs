@@ -67,7 +67,7 @@ export const images = [
   { name: 'runner-retroarch', what: 'RetroArch with cores and OpenGL', parent: 'runner-common', onDemand: true },
   {
     name: 'runner-launcher',
-    what: 'runner-common with bubblewrap, 32-bit libraries, locales and fonts; what game launchers are built on',
+    what: 'runner-common with bubblewrap, 32-bit shared libraries, locales and fonts; what game launchers are built on',
     parent: 'runner-common',
     onDemand: true,
   },

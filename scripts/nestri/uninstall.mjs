@@ -20,7 +20,7 @@ const KEPT_DATA = [
   [/^links$/, "friends' links, which are secret"],
   [/^relay-line$/, 'the secret key for a public relay'],
   [/^internet$/, 'private keys and certificates of --internet'],
-  [/^public-relay$/, "the public relay's private keys, homes and links"],
+  [/^public-relay$/, "the public relay's private keys, sites and links"],
   [/^before-restore-/, 'what nestri restore has replaced'],
   [/^consent-/, "your answer to a certificate authority's terms"],
 ]

@@ -141,7 +141,7 @@ const comesLater = (name, goal) =>
 export const systemPackages = {
   name: 'packages',
   title: 'system packages',
-  why: 'compilers, libraries and what tests and a node need come from the system',
+  why: 'compilers, shared libraries and what tests and a node need come from the system',
   ...installing((name, goal) => !comesLater(name, goal)),
 }
 

@@ -68,7 +68,7 @@ export const stepsOf = {
 const npmPackages = {
   name: 'npm',
   title: 'npm packages',
-  why: 'libraries, the compiler, the linter and Node 24 come from npm',
+  why: 'dependencies, the compiler, the linter and Node 24 come from npm',
   whatToDo: 'Check that the npm registry can be reached (npm ping), then run the command again.',
   isDone: npmRecordMatches,
   run: (_goal, progress) => installNpmPackages(progress),

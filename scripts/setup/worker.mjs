@@ -183,7 +183,9 @@ async function obtain(goal, progress) {
       })
     await writeFile(failureMark(own), toolsState())
     progress.note(`our media worker cannot be built: ${error.message}`)
-    progress.note("using upstream's media worker: it has no H.265, follows a full line slowly and needs more CPU time")
+    progress.note(
+      "using upstream's media worker: it has no H.265, adapts slowly to a congested connection and needs more CPU time",
+    )
     progress.note('MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1 tries ours again, and says what it lacks')
     return upstream
   }

@@ -81,7 +81,7 @@ test('a launch that does not get ready says why', async () => {
   }
   assert.equal(
     await outcome({ session: { step: 'queue', position: 2, title: 'Doom' } }),
-    'Waiting for a free place. You are number 2 in line. Keep this app open, and resume Doom in a minute.',
+    'Waiting for a free place. You are number 2 in the queue. Keep this app open, and resume Doom in a minute.',
   )
   assert.equal(await outcome({ ended: { title: 'Doom', reason: 'time' } }), 'Doom ended because your time is up.')
   assert.equal(await outcome({}), 'No game is running. Start one.')

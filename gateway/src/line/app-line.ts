@@ -71,7 +71,8 @@ export class AppLine {
   onRelay(message: RelayToViewer): void {
     if (message.type === 'welcome') {
       this.#caps = message.canCapBitrate === true ? new CapSender(this.#options.send) : undefined
-      if (this.#caps === undefined) this.#options.log.warn("the relay is too old to follow the app's bitrate and line")
+      if (this.#caps === undefined)
+        this.#options.log.warn("the relay is too old to follow the app's bitrate and connection")
     } else if (message.type === 'room-stats' && message.stats !== null) {
       const { targetBitrateKbps, targetFramesPerSecond = 0 } = message.stats
       this.#encoderKbps = targetBitrateKbps || Infinity
@@ -127,8 +128,8 @@ export class AppLine {
     this.#link = state
     this.#loss = controlParity(this.#loss, report, atMs)
     const { log } = this.#options
-    log.debug({ atMs, report, decision, parity: this.#parity }, 'line measured')
-    if (state.targetKbps < encoderKbps * LOGGED_CUT) log.info({ ...decision }, 'the line to the app is congested')
+    log.debug({ atMs, report, decision, parity: this.#parity }, 'connection measured')
+    if (state.targetKbps < encoderKbps * LOGGED_CUT) log.info({ ...decision }, 'the connection to the app is congested')
   }
 
   #apply(): void {

@@ -28,7 +28,7 @@ test("a relay's line is read as people paste it, and kept", async () => {
     readLine('https://relay.example.org/#home=ada', folder.path),
     /not complete. Put all of it in quotes/,
   )
-  await assert.rejects(readLine('', folder.path), /needs the line/)
+  await assert.rejects(readLine('', folder.path), /needs the relay key/)
   await saveLine(line, folder.path)
   assert.deepEqual(await readLine('', folder.path), line)
 })

@@ -34,12 +34,12 @@ export function formatLine({ origin, home, key }: RelayLine): string {
 export async function readLine(given: string, dataFolder: string): Promise<RelayLine> {
   const text = given === '' ? await readFile(lineFile(dataFolder), 'utf8').catch(() => '') : given
   if (text === '')
-    throw new ExitError(EXIT_CONFIG, '--relay needs the line that nestri relay --public has printed, once.')
+    throw new ExitError(EXIT_CONFIG, '--relay needs the relay key the first time. nestri relay --public prints it.')
   const [, origin = '', home = '', key] = LINE.exec(text) ?? []
   if (key !== undefined && URL.canParse(origin)) return { origin: new URL(origin).origin, home, key }
   throw new ExitError(
     EXIT_CONFIG,
-    "The line of --relay is not complete. Put all of it in quotes: 'https://HOST/#home=NAME&key=SECRET'",
+    "The relay key after --relay is not complete. Put all of it in quotes: 'https://HOST/#home=NAME&key=SECRET'",
   )
 }
 
@@ -54,7 +54,7 @@ export async function readLineFile(file: string): Promise<string> {
   // A line is ASCII, so without the zeros this also reads the UTF-16 that PowerShell saves.
   const [line] = LINE.exec(bytes.toString('latin1').replaceAll('\0', '')) ?? []
   if (line !== undefined) return line
-  throw new ExitError(EXIT_CONFIG, `${file} holds no complete line like https://HOST/#home=NAME&key=SECRET`)
+  throw new ExitError(EXIT_CONFIG, `${file} holds no complete relay key like https://HOST/#home=NAME&key=SECRET`)
 }
 
 export async function saveLine(line: RelayLine, dataFolder: string): Promise<void> {
@@ -75,7 +75,7 @@ export async function addHome(keysFolder: string, home: string): Promise<string>
   if (!HOME_NAME.test(home)) {
     throw new ExitError(
       EXIT_CONFIG,
-      `${home} is no name for a home: use up to 31 lower-case letters, digits and hyphens, a letter first`,
+      `${home} is not a valid name for a site: use up to 31 lower-case letters, digits and hyphens, a letter first`,
     )
   }
   const key = randomBytes(32).toString('base64url')
@@ -88,7 +88,7 @@ export async function addHome(keysFolder: string, home: string): Promise<string>
 export async function removeHome(keysFolder: string, home: string): Promise<void> {
   const homes = await listHomes(keysFolder)
   if (!homes.includes(home))
-    throw new ExitError(EXIT_CONFIG, `There is no home ${home}. Homes: ${homes.join(', ') || 'none'}`)
+    throw new ExitError(EXIT_CONFIG, `There is no site ${home}. Sites: ${homes.join(', ') || 'none'}`)
   await rm(join(keysFolder, `${home}.json`))
 }
 

@@ -23,5 +23,8 @@ for (const [title, reach, ok, message] of [
 
 test('mentions a firewall and a public relay only if they matter', () => {
   assert.deepEqual(reachLines({ ...HOME, home: '127.0.0.1' }), ['Moonlight apps add the host 127.0.0.1:47989.'])
-  assert.match(reachLines({ ...HOME, usesPublicRelay: true }).join(), /firewall.*47989\/udp.*at home only/)
+  assert.match(
+    reachLines({ ...HOME, usesPublicRelay: true }).join(),
+    /firewall.*47989\/udp.*only on your local network/,
+  )
 })

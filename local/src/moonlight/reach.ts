@@ -21,7 +21,7 @@ const portsOf = (port: number): string => `${port}/tcp and ${port}/udp`
 export function addressText({ port, home, publicAddress, pair }: Reach): string | undefined {
   if (home === undefined) return undefined
   if (publicAddress === undefined) return `${home}:${port}`
-  return `${home}:${port} at home, and ${publicAddress}:${pair?.outside ?? port} elsewhere`
+  return `${home}:${port} on your local network, and ${publicAddress}:${pair?.outside ?? port} elsewhere`
 }
 
 /** One line for the terminal and for `nestri status`. */
@@ -42,6 +42,8 @@ export function reachLines(reach: Reach): string[] {
   const isLoopback = reach.home?.startsWith('127.') ?? false
   return [
     `${reachCondition(reach).message}${isLoopback ? '' : ` (a firewall must let in ${portsOf(reach.port)})`}.`,
-    ...(reach.usesPublicRelay ? ['Note: Moonlight works at home only, because a public relay cannot carry it.'] : []),
+    ...(reach.usesPublicRelay
+      ? ['Note: Moonlight works only on your local network, because a public relay cannot carry it.']
+      : []),
   ]
 }

@@ -68,7 +68,7 @@ export function localCheck({ spec }: NestriRoom, use: RoomUse = {}): LocalFindin
 function unusedFields(spec: NestriRoom['spec'], { isSandboxed, isSession }: RoomUse): string[] {
   const notes: string[] = []
   if (isSession && !isSandboxed && spec.sandbox !== undefined)
-    notes.push("spec.sandbox is not used: a game in the host's home has none")
+    notes.push("spec.sandbox is not used: a game in the host's home directory has none")
   // A sandbox applies the limit of memory, and a library sets some fields of its sessions itself.
   const fields = CLUSTER_FIELDS.flatMap((path) => (path === 'resources' && isSandboxed ? SANDBOX_IGNORES : path))
   const defaults = isSession ? SESSION_DEFAULTS : NESTRI_ROOM_DEFAULT_SPEC

@@ -80,9 +80,9 @@ test('Nestri itself stays read-only in a writable folder', () => {
 
 test('the home folder, our own files and the session cannot be shared, by whatever path', () => {
   const refused = {
-    '~/': /home folder/,
-    '/': /home folder/,
-    '~/roms/up': /home folder/,
+    '~/': /home directory/,
+    '/': /home directory/,
+    '~/roms/up': /home directory/,
     '~/data/homes': /keys/,
     '/dev': /devices/,
     '~/gone': /does not exist/,

@@ -197,7 +197,7 @@ function isSecret(real: string, { ours, secret, besideHomes }: Places): boolean 
 /** Why no sandbox may get this real path, or undefined. */
 function refusalOf(real: string, places: Places): string | undefined {
   const hostHome = realOrSame(places.hostHome)
-  if (isWithin(real, hostHome)) return 'it contains your home folder'
+  if (isWithin(real, hostHome)) return 'it contains your home directory'
   const overlaps = (folder: string): boolean => isWithin(real, folder) || isWithin(folder, real)
   // Other programs keep their secrets beside ours there, so a cover is not enough.
   const isDataHome = isWithin(real, join(hostHome, '.local/share')) && places.ours.some(overlaps)

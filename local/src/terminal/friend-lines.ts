@@ -8,7 +8,7 @@ import type { JoinResult } from '@nestri/protocol'
  * @param ports those that it must reach
  */
 export function joinLine({ name, isOutside, result }: JoinResult, link: string, ports: string): string {
-  const who = `${name ?? (isOutside ? 'a friend' : 'somebody')} (link ${link}, ${isOutside ? 'from the Internet' : 'at home'})`
+  const who = `${name ?? (isOutside ? 'a friend' : 'somebody')} (link ${link}, ${isOutside ? 'from the Internet' : 'on your local network'})`
   if (result === 'video') return `${who} has video`
   return result === 'unanswered'
     ? `${who} has no video: the browser did not accept it; try spec.video.codec h264, or another browser`

@@ -43,7 +43,7 @@ export function linkNotes(given: LinksGiven): string[] {
 
 export function certificateNotes(fingerprint: string | undefined, isOnlyAtHome: boolean): string[] {
   if (fingerprint === undefined) return []
-  const who = isOnlyAtHome ? 'At home, browsers' : 'Browsers'
+  const who = isOnlyAtHome ? 'On your local network, browsers' : 'Browsers'
   return [
     `${who} ask once whether to trust the certificate, because this machine made it. Its SHA-256 fingerprint is`,
     fingerprint,

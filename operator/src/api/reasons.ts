@@ -128,7 +128,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
       `This room starts by itself when the other one is deleted or suspended: kubectl patch nr {other} -n {namespace} --type=merge -p '{"spec":{"suspend":true}}'.`,
     ),
     LibraryPending: fault(
-      'the game library, PersistentVolumeClaim {claim}, cannot be used yet: {detail}',
+      'the games volume, PersistentVolumeClaim {claim}, cannot be used yet: {detail}',
       'Run: kubectl get pvc -n {namespace}. Create the claim (examples/nas.yaml or library.yaml), or change spec.storage.library.existingClaim.',
     ),
     ClaimPending: fault(

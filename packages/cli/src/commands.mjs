@@ -238,7 +238,7 @@ export const COMMANDS = {
     inClone: 'npm run relay',
     options: RELAY_OPTIONS,
     notes: [
-      'A home is a machine that runs games through this relay, and its line is the secret that admits it (docs/friends.md).',
+      'A site is a machine that streams games through this relay, and its relay key is the secret that admits it (docs/friends.md). The options --add-home and --remove-home manage sites.',
       'Without options, nestri relay takes its settings from environment variables (docs/configuration.md).',
     ],
     usageStatus: EXIT_CONFIG,

@@ -56,8 +56,8 @@ export const START_OPTIONS = /** @type {const} */ ({
   lan: flag('let other devices on your network join, over HTTPS'),
   'without-mdns': flag('announce no .local name for a library or service with --lan, and nothing to Moonlight apps'),
   internet: flag('let friends join through your router (docs/friends.md)'),
-  relay: text('[LINE]', 'let friends join through a public relay; LINE is needed only once'),
-  'relay-file': text('FILE', 'the same, with the line from FILE, where other users cannot see it'),
+  relay: text('[KEY]', 'let friends join through a public relay; its relay key is needed only once'),
+  'relay-file': text('FILE', 'the same, with the relay key from FILE, where other users cannot see it'),
   'public-url': text('URL', 'let friends join through your own reverse proxy at URL (docs/proxy.md)'),
   listen: text('ADDRESS', 'where that proxy reaches the page (default 127.0.0.1)'),
   address: text('A', 'the address or name in links with --lan or --internet; that of media with --public-url'),
@@ -93,15 +93,15 @@ export const START_OPTIONS = /** @type {const} */ ({
 })
 
 export const RELAY_OPTIONS = {
-  public: flag('run a public relay, with a certificate and a key for each home'),
+  public: flag('run a public relay, with a certificate, and a relay key for each site'),
   address: text('A', "the server's name or public address; default: that of its network interface"),
   port: text('N', 'port of the page (default 443)'),
   'agree-tos': flag("get a certificate from Let's Encrypt without asking"),
   'acme-url': acmeUrl,
   service,
   verbose: flag('show everything that the relay logs'),
-  'add-home': text('NAME', 'print the line for a home; an earlier line of that name stops working'),
-  'remove-home': text('NAME', 'revoke its line, and end its rooms'),
+  'add-home': text('NAME', 'print a new relay key for the site NAME; its earlier key stops working'),
+  'remove-home': text('NAME', 'revoke the relay key of the site NAME, and end its rooms'),
   help,
 }
 

@@ -92,7 +92,8 @@ export function isOpenToInternet({ internet, relay, publicUrl }) {
  */
 function reachArguments(values) {
   const { internet, address, listen, 'relay-file': relayFile, 'agree-tos': agreeTos, 'acme-url': acmeUrl } = values
-  if (relayFile !== undefined && values.relay) throw new Error('give the line either with --relay or in --relay-file')
+  if (relayFile !== undefined && values.relay)
+    throw new Error('give the relay key either with --relay or in --relay-file')
   if (listen !== undefined && isIP(listen) === 0) throw new Error(`--listen must be an IP address, not ${listen}`)
   const relay = relayFile === undefined ? values.relay : ''
   return {

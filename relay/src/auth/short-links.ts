@@ -55,7 +55,7 @@ export class ShortLinks {
     const home = prefixOf(room)
     // Everybody who was sent a link knows its hash.
     if (links.some(({ hash }) => prefixOf(this.#byHash.get(hash)?.room ?? room) !== home)) {
-      throw new NestriError('ERR_NOT_ALLOWED', { detail: 'one of these links belongs to another home of this relay' })
+      throw new NestriError('ERR_NOT_ALLOWED', { detail: 'one of these links belongs to another site of this relay' })
     }
     const ofHome = [...this.#rooms.keys()].filter((name) => name.startsWith(home))
     if (!this.has(room) && ofHome.length >= MAX_ROOMS_PER_HOME) throw new NestriError('ERR_RELAY_FULL')

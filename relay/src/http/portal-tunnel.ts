@@ -71,7 +71,7 @@ export class PortalTunnel {
       if (owner === undefined && key.home !== undefined) replaceFileSync(this.#homeFile, key.home)
     } catch (error) {
       if (error instanceof NestriError) throw error
-      log.error({ err: error }, "the library's home could not be stored")
+      log.error({ err: error }, "the library's site could not be stored")
       throw new NestriError('ERR_INTERNAL')
     }
     this.#admitted.set(request, key)

@@ -109,7 +109,7 @@ export class ViewerLine implements Disposable {
         if (stats !== undefined && this.#controller === controller) this.#measure(controller, stats)
       })
       .catch((error: unknown) => {
-        if (!media.closed) log.warn({ err: error }, 'line could not be measured')
+        if (!media.closed) log.warn({ err: error }, 'connection could not be measured')
       })
       .finally(() => {
         this.#isPolling = false
@@ -123,9 +123,9 @@ export class ViewerLine implements Disposable {
     const { atMs } = situation
     const beforeKbps = controller.targetKbps
     const decision = controller.measure(measurement, this.#load(situation), atMs)
-    log.debug({ viewer: viewer.id, atMs, measurement, decision }, 'line measured')
+    log.debug({ viewer: viewer.id, atMs, measurement, decision }, 'connection measured')
     if (decision !== undefined && this.#wasFollowed && decision.targetKbps < beforeKbps * LOGGED_CUT) {
-      log.info({ viewer: viewer.id, ...decision }, 'line is congested')
+      log.info({ viewer: viewer.id, ...decision }, 'connection is congested')
     }
     this.#review(decision)
   }

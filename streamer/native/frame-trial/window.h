@@ -25,7 +25,7 @@ template <typename Function>
 Function* symbol(void* library, const char* name) {
   void* found = dlsym(library, name);
   if (found == nullptr)
-    fail("the driver's library lacks ", name);
+    fail("the driver's shared library lacks ", name);
   return reinterpret_cast<Function*>(found);
 }
 

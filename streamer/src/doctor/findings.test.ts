@@ -230,7 +230,7 @@ const BROKEN: readonly [what: string, info: MachineInfo, problem: RegExp, remedy
       encoders: [encoder('nvh264enc')],
     }),
     /32-bit programs/,
-    /CDI, passes no 32-bit libraries.*mode=legacy/,
+    /CDI, passes no 32-bit shared libraries.*mode=legacy/,
   ],
 ]
 

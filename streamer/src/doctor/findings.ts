@@ -152,7 +152,7 @@ function nvidiaFinding(name: string, gpu: GpuInfo, info: MachineInfo): Finding {
   const lacksBackend = nvidia.files?.some((file) => file.endsWith('nvidia-drm_gbm.so')) === false
   const install = 'libnvidia-allocator1 libnvidia-egl-gbm1 libnvidia-egl-wayland1'
   const remedy = isContainer
-    ? "Install the driver's GBM and EGL libraries on the host, and nvidia-container-toolkit 1.16 or later, which passes them on."
+    ? "Install the driver's shared libraries for GBM and EGL on the host, and nvidia-container-toolkit 1.16 or later, which passes them on."
     : `apt-get install --no-remove ${install}, of the same version as the driver.`
   return {
     problem: `${name} cannot be drawn on: ${gpu.reason}${lacksBackend ? ', and gbm/nvidia-drm_gbm.so is missing' : ''}`,
@@ -330,7 +330,7 @@ export function no32BitDriver(isNvidia: boolean, isContainer: boolean): Finding 
     return {
       problem,
       remedy:
-        "The container toolkit's default mode, CDI, passes no 32-bit libraries. Install NVIDIA's 32-bit driver on the host, and run there: nvidia-ctk config --in-place --set nvidia-container-runtime.mode=legacy. Talos has no such driver.",
+        "The container toolkit's default mode, CDI, passes no 32-bit shared libraries. Install NVIDIA's 32-bit driver on the host, and run there: nvidia-ctk config --in-place --set nvidia-container-runtime.mode=legacy. Talos has no such driver.",
     }
   }
   const packages = isNvidia ? 'nvidia-driver-libs:i386' : 'libgl1-mesa-dri:i386 mesa-vulkan-drivers:i386'

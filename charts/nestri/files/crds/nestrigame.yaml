@@ -104,7 +104,7 @@ spec:
                       type: string
                       enum: [person, none, host]
                       default: person
-                      description: person gives each player one home for all games; none keeps nothing; host runs in the host's own home without a sandbox, on one machine only.
+                      description: person gives each player one home for all games; none keeps nothing; host runs in the host's home directory without a sandbox, on one machine only.
                     name: {type: string, maxLength: 14, description: "Gives each player a second home, HANDLE--NAME, for the games that name it."}
                     size:
                       type: string
@@ -494,7 +494,7 @@ spec:
                         adaptiveResolution:
                           type: boolean
                           default: true
-                          description: Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner.
+                          description: Scales the video down while the connection is too slow for its size. The desktop keeps its size. A change applies from the next runner.
                         maxSize:
                           type: string
                           maxLength: 9
@@ -503,7 +503,7 @@ spec:
                         secondRendition:
                           type: boolean
                           default: true
-                          description: Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner.
+                          description: Runs a second encoder while a viewer's connection is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner.
                         bitrateKbps:
                           type: integer
                           format: int32
@@ -804,7 +804,7 @@ spec:
                         folders:
                           type: array
                           maxItems: 512
-                          description: Folders and files that the game sees besides its own folder. On a cluster, they are paths below library.mountPath, and hide the rest of that volume if the sandbox is enforced.
+                          description: Folders and files that the game sees besides its own folder. On a cluster, they are paths below storage.library.mountPath, and hide the rest of the games volume if the sandbox is enforced.
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - path
@@ -817,7 +817,7 @@ spec:
                                 type: string
                                 maxLength: 1024
                                 pattern: ^~?/[^\x00-\x1f]*$
-                                description: An absolute path, or one that starts with ~/ for your own home folder.
+                                description: An absolute path, or one that starts with ~/ for your home directory.
                               readOnly:
                                 type: boolean
                                 default: true
@@ -859,7 +859,7 @@ spec:
                         library:
                           type: object
                           default: {}
-                          description: Game files that rooms share.
+                          description: The games volume, with installed games that rooms share.
                           properties:
                             existingClaim:
                               type: string

@@ -47,7 +47,7 @@ import { gameTraits } from './game-traits.ts'
 import { groupedNotes } from './notes.ts'
 import { heldLines, romProblem, RomViews } from './rom-views.ts'
 
-const NEEDS_FLAG = "it runs in the host's own home, so the host has to start the library with --without-sandbox"
+const NEEDS_FLAG = "it runs in the host's home directory, so the host has to start the library with --without-sandbox"
 
 /** A ROM gets its spec only when it is played. */
 type Entry = LocalGame | ListedRom

@@ -217,7 +217,7 @@ test('a library that is not there is told as such, not as the saved games', () =
   const storage = { saves: { enabled: true }, library: { existingClaim: 'games' } }
   const room = aRoom({ storage }, aStatus({ pod: {}, nodeName: '' }))
   const plan = decide({ room, pod: aPod(unscheduled(message)) })
-  assert.match(condition(plan, 'PodScheduled').message ?? '', /^the game library, PersistentVolumeClaim games, /)
+  assert.match(condition(plan, 'PodScheduled').message ?? '', /^the games volume, PersistentVolumeClaim games, /)
   assert.equal(reasons(plan)['PodScheduled'], 'LibraryPending')
   const other = message.replace('games', 'doom-saves')
   assert.equal(reasons(decide({ room, pod: aPod(unscheduled(other)) }))['PodScheduled'], 'SaveVolumePending')

@@ -253,13 +253,13 @@ export const streamerEnv = {
   videoAdaptiveResolution: booleanVariable({
     name: 'NESTRI_ADAPTIVE_RESOLUTION',
     since: '0.2.0',
-    description: 'Whether the video is scaled down while the line is too slow for its size.',
+    description: 'Whether the video is scaled down while the connection is too slow for its size.',
     default: video.adaptiveResolution,
   }),
   videoSecondRendition: booleanVariable({
     name: 'NESTRI_SECOND_RENDITION',
     since: '0.2.0',
-    description: "Whether a second encoder runs while a viewer's line is too slow for the first seat's stream.",
+    description: "Whether a second encoder runs while a viewer's connection is too slow for the first seat's stream.",
     default: video.secondRendition,
   }),
   videoBitrateKbps: integerVariable({

@@ -27,8 +27,8 @@ export const accessErrors = {
     retry: false,
   },
   ERR_TOKEN_HOME: {
-    message: 'the key of home {home} is only for rooms whose names start with "{home}."',
-    hint: 'Use the line that the relay printed for your home.',
+    message: 'the relay key of site {home} is only for rooms whose names start with "{home}."',
+    hint: 'Use the relay key that the relay printed for your site.',
     status: 403,
     retry: false,
   },

@@ -43,7 +43,7 @@ export const gameErrors = {
     retry: false,
   },
   ERR_STEAM_RUNNING: {
-    message: 'Steam already runs outside this room with the home folder {home}, as {programs}',
+    message: 'Steam already runs outside this room with the home directory {home}, as {programs}',
     hint: 'Quit Steam first, or set spec.storage.home to give this room a Steam of its own (docs/steam.md).',
     retry: false,
   },

@@ -38,8 +38,8 @@ export const hostErrors = {
     retry: true,
   },
   ERR_HOME_KEY: {
-    message: 'the relay {origin} does not accept the key of home {home}',
-    hint: 'On the relay, nestri relay --add-home {home} prints a new line.',
+    message: 'the relay {origin} does not accept the relay key of site {home}',
+    hint: 'On the relay, nestri relay --add-home {home} prints a new relay key.',
     retry: false,
   },
   ERR_ACME: {

@@ -9,7 +9,7 @@ export const libraryErrors = {
     retry: true,
   },
   ERR_PORTAL_TAKEN: {
-    message: 'this relay already serves the library of another home',
+    message: 'this relay already serves the library of another site',
     hint: 'A relay serves one library. Use another relay, or free this one with nestri relay --remove-home.',
     status: 409,
     retry: false,

@@ -66,7 +66,11 @@ export function minutesText(minutes: number): string {
 /** What is known about the wait, beside its step. */
 export function waitText({ position, latestUnixMs, detail = '' }: SessionView, nowMs: number): string {
   const place =
-    position === undefined ? '' : position === 1 ? 'You are next in line.' : `You are number ${position} in line.`
+    position === undefined
+      ? ''
+      : position === 1
+        ? 'You are next in the queue.'
+        : `You are number ${position} in the queue.`
   const time =
     latestUnixMs === undefined
       ? ''

@@ -81,7 +81,7 @@ export interface NestriGameSpecInput {
 
 /** Where its saved games are. */
 export interface GameHomeInput {
-  /** person gives each player one home for all games; none keeps nothing; host runs in the host's own home without a sandbox, on one machine only. Default: "person". */
+  /** person gives each player one home for all games; none keeps nothing; host runs in the host's home directory without a sandbox, on one machine only. Default: "person". */
   of?: 'person' | 'none' | 'host'
   /** Gives each player a second home, HANDLE--NAME, for the games that name it. Range: at most 14 characters. */
   name?: string
@@ -111,7 +111,7 @@ export interface NestriGameSpec {
 
 /** Where its saved games are. */
 export interface GameHome {
-  /** person gives each player one home for all games; none keeps nothing; host runs in the host's own home without a sandbox, on one machine only. Default: "person". */
+  /** person gives each player one home for all games; none keeps nothing; host runs in the host's home directory without a sandbox, on one machine only. Default: "person". */
   of: 'person' | 'none' | 'host'
   /** Gives each player a second home, HANDLE--NAME, for the games that name it. Range: at most 14 characters. */
   name?: string

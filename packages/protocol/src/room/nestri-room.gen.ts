@@ -177,7 +177,7 @@ export interface RoomStatusEncoder {
   renderer?: string
   /** For the flavor windows: whether DXVK, WineD3D or Proton draws Direct3D, and on what or why. Range: at most 500 characters. */
   direct3d?: string
-  /** Which kinds of games the GPU draws, by a trial frame of each. Kinds whose libraries the image lacks are left out. Range: at most 4 items. */
+  /** Which kinds of games the GPU draws, by a trial frame of each. Kinds whose shared libraries the image lacks are left out. Range: at most 4 items. */
   drawing?: RoomStatusEncoderDrawingItem[]
   /** Why the CPU draws although the room may use a GPU. Range: at most 500 characters. */
   rendererReason?: string
@@ -349,17 +349,17 @@ export interface RoomPodInput {
 
 /** Volumes of the room. Without a cluster only home and folders matter. */
 export interface RoomStorageInput {
-  /** Folders and files that the game sees besides its own folder. On a cluster, they are paths below library.mountPath, and hide the rest of that volume if the sandbox is enforced. Range: at most 512 items. */
+  /** Folders and files that the game sees besides its own folder. On a cluster, they are paths below storage.library.mountPath, and hide the rest of the games volume if the sandbox is enforced. Range: at most 512 items. */
   folders?: RoomStorageFoldersItemInput[]
   /** Home folder of the game, kept over suspension. */
   saves?: RoomStorageSavesInput
   /** Home folder of a person, which several rooms use one after another. It takes the place of saves. */
   home?: RoomStorageHomeInput
-  /** Game files that rooms share. */
+  /** The games volume, with installed games that rooms share. */
   library?: RoomStorageLibraryInput
 }
 
-/** Game files that rooms share. */
+/** The games volume, with installed games that rooms share. */
 export interface RoomStorageLibraryInput {
   /** PersistentVolumeClaim with the files. Empty mounts none. Range: at most 253 characters. Default: "". */
   existingClaim?: string
@@ -398,7 +398,7 @@ export interface RoomStorageSavesInput {
 }
 
 export interface RoomStorageFoldersItemInput {
-  /** An absolute path, or one that starts with ~/ for your own home folder. Range: at most 1024 characters. */
+  /** An absolute path, or one that starts with ~/ for your home directory. Range: at most 1024 characters. */
   path: string
   /** Whether the game can only read it. Default: true. */
   readOnly?: boolean
@@ -536,11 +536,11 @@ export interface RoomVideoInput {
   matchDevice?: boolean
   /** Replaces the size and frame rate of display, and the bitrates, if a hardware encoder passes its trial. */
   hardwareMode?: RoomVideoHardwareMode
-  /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
+  /** Scales the video down while the connection is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
   adaptiveResolution?: boolean
   /** Largest video that a Moonlight app can ask for, e.g. 1920x1080. Only the number of pixels counts. By default it is the desktop's size. Range: at most 9 characters. */
   maxSize?: string
-  /** Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner. Default: true. */
+  /** Runs a second encoder while a viewer's connection is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner. Default: true. */
   secondRendition?: boolean
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
   bitrateKbps?: number
@@ -741,17 +741,17 @@ export interface RoomPod {
 
 /** Volumes of the room. Without a cluster only home and folders matter. */
 export interface RoomStorage {
-  /** Folders and files that the game sees besides its own folder. On a cluster, they are paths below library.mountPath, and hide the rest of that volume if the sandbox is enforced. Range: at most 512 items. */
+  /** Folders and files that the game sees besides its own folder. On a cluster, they are paths below storage.library.mountPath, and hide the rest of the games volume if the sandbox is enforced. Range: at most 512 items. */
   folders?: RoomStorageFoldersItem[]
   /** Home folder of the game, kept over suspension. */
   saves: RoomStorageSaves
   /** Home folder of a person, which several rooms use one after another. It takes the place of saves. */
   home?: RoomStorageHome
-  /** Game files that rooms share. */
+  /** The games volume, with installed games that rooms share. */
   library: RoomStorageLibrary
 }
 
-/** Game files that rooms share. */
+/** The games volume, with installed games that rooms share. */
 export interface RoomStorageLibrary {
   /** PersistentVolumeClaim with the files. Empty mounts none. Range: at most 253 characters. Default: "". */
   existingClaim: string
@@ -790,7 +790,7 @@ export interface RoomStorageSaves {
 }
 
 export interface RoomStorageFoldersItem {
-  /** An absolute path, or one that starts with ~/ for your own home folder. Range: at most 1024 characters. */
+  /** An absolute path, or one that starts with ~/ for your home directory. Range: at most 1024 characters. */
   path: string
   /** Whether the game can only read it. Default: true. */
   readOnly: boolean
@@ -928,11 +928,11 @@ export interface RoomVideo {
   matchDevice?: boolean
   /** Replaces the size and frame rate of display, and the bitrates, if a hardware encoder passes its trial. */
   hardwareMode?: RoomVideoHardwareMode
-  /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
+  /** Scales the video down while the connection is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
   adaptiveResolution: boolean
   /** Largest video that a Moonlight app can ask for, e.g. 1920x1080. Only the number of pixels counts. By default it is the desktop's size. Range: at most 9 characters. */
   maxSize?: string
-  /** Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner. Default: true. */
+  /** Runs a second encoder while a viewer's connection is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner. Default: true. */
   secondRendition: boolean
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
   bitrateKbps: number

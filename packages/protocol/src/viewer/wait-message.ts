@@ -65,7 +65,7 @@ function asleepMessage(room: string, { wish }: ViewerWaitStatus, mayWake: boolea
 function queueText({ position, length, latestUnixMs }: ViewerWaitStatus): string {
   const end = 'The game appears here by itself.'
   if (position === undefined || length === undefined) return `The cluster is full at the moment. ${end}`
-  const place = position === 1 ? 'It is next in line' : `It is number ${position} of ${length} in line`
+  const place = position === 1 ? 'It is next in the queue' : `It is number ${position} of ${length} in the queue`
   const time = latestUnixMs === undefined ? '' : `, expected by ${clockTime(latestUnixMs)}`
   return `${place} for a free GPU${time}. ${end}`
 }

@@ -20,12 +20,12 @@ const CAUSES: readonly { pattern: RegExp; cause: string; remedy: string }[] = [
   },
   {
     pattern: /err:module:import_dll Library ([\w.+-]{1,80}) \(which is needed by .*\) not found/,
-    cause: 'the game needs the library $1, which is missing',
+    cause: 'the game needs the shared library $1, which is missing',
     remedy: 'Install the runtime that has it, such as Visual C++, into the game (docs/pc-games.md)',
   },
   {
     pattern: /error while loading shared libraries: ([\w.+-]{1,80}): cannot open/,
-    cause: 'the game needs the library $1, which is missing',
+    cause: 'the game needs the shared library $1, which is missing',
     remedy: "Install the package that has it, on this machine or in the room's image",
   },
   {

@@ -9,7 +9,7 @@ import { GameOutput } from './game-output.ts'
 
 const MISSING = String.raw`0120:err:module:import_dll Library MSVCP140_9.dll (which is needed by L"C:\\Game\\engine.dll") not found`
 const CAUSES = {
-  [MISSING]: /needs the library MSVCP140_9\.dll/,
+  [MISSING]: /needs the shared library MSVCP140_9\.dll/,
   '0120:err:mscoree:CLRRuntimeInfo_GetRuntimeHost Wine Mono is not installed': /needs \.NET/,
   [String.raw`0104:err:module:load_wow64_ntdll failed to load L"\\??\\C:\\windows\\syswow64\\ntdll.dll" error c0000135`]:
     /has 32 bits/,
@@ -17,7 +17,7 @@ const CAUSES = {
   'wine: failed to open "/home/kim/drive_c/Game/missing.exe": c0000135': /does not find the game's program$/,
   'wine: Unhandled page fault on write access to 0000000000000008 at address 0000000140001542': /has crashed/,
   '/home/kim/kart: error while loading shared libraries: libSDL-1.2.so.0: cannot open shared object file':
-    /^the game needs the library libSDL-1\.2\.so\.0, which is missing$/,
+    /^the game needs the shared library libSDL-1\.2\.so\.0, which is missing$/,
 }
 
 function outputOf(...lines: string[]): GameOutput {

@@ -94,7 +94,7 @@ function Now({ host }: { host: HostView }): VNode {
         {running.length === 0 ? <p class="panel">Nobody is playing.</p> : <Sessions sessions={running} />}
       </Section>
       {queue.length > 0 && (
-        <Section title="In line">
+        <Section title="Queue">
           <Sessions sessions={queue} />
         </Section>
       )}

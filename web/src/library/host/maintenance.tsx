@@ -73,8 +73,8 @@ function CloseDialog({ onClose }: { onClose: () => void }): VNode {
           onChange={setMinutes}
         />
         <p>
-          From now on nobody can start a game, and those in line lose their place. After the countdown, ROMs store their
-          state and other games are asked to quit. Moonlight apps cannot show the countdown.
+          From now on nobody can start a game, and those in the queue lose their place. After the countdown, ROMs store
+          their state and other games are asked to quit. Moonlight apps cannot show the countdown.
         </p>
         <div class="actions">
           <Button first onClick={onClose}>

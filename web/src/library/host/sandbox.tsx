@@ -34,8 +34,8 @@ export function Sandboxes({ games, changed }: { games: SandboxedGame[]; changed:
       >
         <div class="heading">
           <p>
-            Each game sees the system, its player's home, and what is listed here. Games that use your own home have no
-            sandbox, and are left out.
+            Each game sees the system, its player's home, and what is listed here. Games that use your home directory
+            have no sandbox, and are left out.
           </p>
           {open.length > 1 && (
             <Button onClick={() => setChosen(open)}>Change all {open.length} that reach your LAN</Button>

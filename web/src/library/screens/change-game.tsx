@@ -12,7 +12,7 @@ import { Button } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useAnswer } from '../parts/hooks.ts'
 
-export const LOSES_PLACE = ' People are waiting, so you also lose your place and go to the end of the line.'
+export const LOSES_PLACE = ' People are waiting, so you also lose your place and go to the end of the queue.'
 
 /** Whether the emulator keeps a state when the game ends, from which the next Play continues. */
 export function continues(game: GameView | undefined): boolean {

@@ -243,7 +243,7 @@ function Starting({ session, nowMs }: { session: SessionView; nowMs: number }): 
         <p>{waitText(session, nowMs)}</p>
       </div>
       {step === 'queue' && <p>Keep this page open. Your game starts by itself.</p>}
-      <Button onClick={() => act('end', {})}>{step === 'queue' ? 'Leave the line' : 'Cancel'}</Button>
+      <Button onClick={() => act('end', {})}>{step === 'queue' ? 'Leave the queue' : 'Cancel'}</Button>
     </Gate>
   )
 }

@@ -202,7 +202,7 @@ function withoutRunner(input: ScreenInput, outlook: ViewerWaitStatus | undefined
 function waitingScreen(input: ScreenInput): Screen {
   return screen('waiting', {
     title: `${input.room} is not running yet`,
-    text: 'You are in line. The picture appears here by itself as soon as the game has started.',
+    text: 'You are in the queue. The picture appears here by itself as soon as the game has started.',
     hint: reasonOf(input),
     actions: [ROOMS],
   })
