@@ -15,10 +15,10 @@ import { hasConsent } from './friends/consent.ts'
 import { PublicCertificate } from './friends/public-certificate.ts'
 import { addHome, formatLine, listHomes, removeHome } from './friends/relay-line.ts'
 import { failing, repeat } from './health/checks.ts'
-import { Host } from './host.ts'
+import { Host } from './host/host.ts'
 import { readIfPresent } from './network/key-files.ts'
 import { ownPublicAddress } from './network/machine-addresses.ts'
-import { Presence } from './presence.ts'
+import { Presence } from './control/presence.ts'
 import { openScreen } from './terminal/open-screen.ts'
 
 type Values = Parsed<'relay'>['values']

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { ROOT } from '../src/config.ts'
-import { openHome } from '../src/home.ts'
+import { openHome } from '../src/room/home.ts'
 
 const PATH = '/usr/sbin:/usr/bin:/bin'
 /** It can read the clone wherever that is. */

@@ -12,7 +12,7 @@ import type { Environment } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { parse } from 'yaml'
 import { openCertificate } from '../src/network/certificate.ts'
-import { loadRoom } from '../src/prepare.ts'
+import { loadRoom } from '../src/start/prepare.ts'
 import { startLauncher } from './support/launcher.ts'
 
 const RELEASED = new URL('../../e2e/released/', import.meta.url).pathname

@@ -23,7 +23,7 @@ import { endMarkedProcesses, startTimeOf } from '../src/process/marked-processes
 import { startReaper } from '../src/process/reaper.ts'
 import { makeRunFolder, sweepRuns, touchRunFolder } from '../src/process/run-folder.ts'
 import { superviseProgram } from '../src/process/supervise.ts'
-import { makeInviteKey } from '../src/tokens.ts'
+import { makeInviteKey } from '../src/host/tokens.ts'
 
 const PATH = process.env['PATH'] ?? '/usr/bin:/bin'
 const RUN = '01k3v5n0qz6y4w3h2j1m8t9r7c'

@@ -3,9 +3,9 @@
 
 import type { Portal } from '@nestri/portal'
 import type { AuditEntry } from '@nestri/protocol/library'
-import type { Host } from '../host.ts'
-import type { Internet } from '../internet.ts'
-import type { Served } from '../presence.ts'
+import type { Host } from '../host/host.ts'
+import type { Internet } from '../host/internet.ts'
+import type { Served } from '../control/presence.ts'
 import { certificateNotes } from '../terminal/link-notes.ts'
 import { nameNotes, proxyNotes } from '../terminal/reach-notes.ts'
 import type { Screen } from '../terminal/screen.ts'

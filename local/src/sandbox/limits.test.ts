@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NESTRI_ROOM_DEFAULT_SPEC as SPEC } from '@nestri/protocol'
-import { readArguments } from '../prepare.ts'
+import { readArguments } from '../start/prepare.ts'
 import { limitsOf } from './limits.ts'
 
 const GIB = 2 ** 30

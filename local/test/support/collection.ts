@@ -12,7 +12,7 @@ import { readConfig } from '../../src/config.ts'
 import { Catalog } from '../../src/library/catalog/catalog.ts'
 import { SandboxChoices } from '../../src/library/sandboxes/sandbox-choices.ts'
 import { Sandboxes } from '../../src/library/sandboxes/sandboxes.ts'
-import { readArguments } from '../../src/prepare.ts'
+import { readArguments } from '../../src/start/prepare.ts'
 
 /** By path. `HOME` stands for the home, `-> PATH` makes a link, and an empty text the file's own path. */
 export type Files = Record<string, string | Buffer | object>

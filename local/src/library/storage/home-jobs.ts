@@ -9,7 +9,7 @@ import { NestriError } from '@nestri/protocol'
 import { homeName } from '@nestri/protocol/library'
 import * as v from 'valibot'
 import type { LaunchConfig } from '../../config.ts'
-import { homePlaces, openHome } from '../../home.ts'
+import { homePlaces, openHome } from '../../room/home.ts'
 import { removeGameFolder } from '../../sandbox/remove-folder.ts'
 import { unlessMissing } from './reserved-file.ts'
 

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { isUnsettled, settleLayers } from '@nestri/homes'
 import { logFailure, pause } from '@nestri/runtime'
 import type { LaunchConfig } from '../../config.ts'
-import { borrowHome, homePlaces } from '../../home.ts'
+import { borrowHome, homePlaces } from '../../room/home.ts'
 
 const POLL_MS = 5_000
 /** After a failure, so that a damaged layer is not read again and again. */

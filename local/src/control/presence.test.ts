@@ -4,10 +4,10 @@ import { mkdtempDisposableSync, readdirSync, statSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { askAll } from './control/socket.ts'
-import { statusLines } from './control/status.ts'
+import { askAll } from './socket.ts'
+import { statusLines } from './status.ts'
 import { Presence } from './presence.ts'
-import { Screen } from './terminal/screen.ts'
+import { Screen } from '../terminal/screen.ts'
 
 async function open() {
   await using stack = new AsyncDisposableStack()

@@ -7,7 +7,7 @@ import { readFile, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HomePlaces } from '@nestri/homes'
 import { lockFile, logFailure, makeFolder } from '@nestri/runtime'
-import { removeGameFolder } from './sandbox/remove-folder.ts'
+import { removeGameFolder } from '../sandbox/remove-folder.ts'
 
 /** In the lock's file, in place of a room's name. */
 const BORROWER = '(cleanup)'

@@ -4,12 +4,12 @@
 import { join } from 'node:path'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import { findProgram, isInDist, lockFile, makeFolder, ownProgram, spawnChild, untilAborted } from '@nestri/runtime'
-import type { LaunchConfig } from './config.ts'
-import { NODE } from './process/programs.ts'
+import type { LaunchConfig } from '../config.ts'
+import { NODE } from '../process/programs.ts'
 
 const HELPER = isInDist(import.meta.url)
-  ? '../../../streamer/dist/src/runner/windows/main'
-  : '../../streamer/src/runner/windows/main'
+  ? '../../../../streamer/dist/src/runner/windows/main'
+  : '../../../streamer/src/runner/windows/main'
 
 /** Whether a room's prefix comes from the machine's template. Another Wine, or Proton, builds its own in the sandbox. */
 export function usesTemplate({ flavor, runner }: NestriRoomSpec): boolean {

@@ -3,16 +3,16 @@
 
 import { EventEmitter } from 'node:events'
 import type { Arguments } from '@nestri/cli'
-import type { Conditions } from './conditions.ts'
-import type { LaunchConfig } from './config.ts'
-import { PublicCertificate } from './friends/public-certificate.ts'
-import { Router } from './friends/router.ts'
-import type { PortPair, PublicAddress } from './friends/router.ts'
-import { failing, repeat } from './health/checks.ts'
+import type { Conditions } from '../conditions.ts'
+import type { LaunchConfig } from '../config.ts'
+import { PublicCertificate } from '../friends/public-certificate.ts'
+import { Router } from '../friends/router.ts'
+import type { PortPair, PublicAddress } from '../friends/router.ts'
+import { failing, repeat } from '../health/checks.ts'
 import type { Host } from './host.ts'
-import { ownPublicAddress } from './network/machine-addresses.ts'
-import { originOf } from './network/origin.ts'
-import type { Screen } from './terminal/screen.ts'
+import { ownPublicAddress } from '../network/machine-addresses.ts'
+import { originOf } from '../network/origin.ts'
+import type { Screen } from '../terminal/screen.ts'
 
 /** How soon a restarted router or a certificate that is due is noticed, and how soon something that was away. */
 const CHECK_MS = { healthy: 30_000, failing: 5_000 }

@@ -4,14 +4,14 @@
 import { stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '@nestri/runtime'
-import { Conditions } from './conditions.ts'
-import type { LaunchConfig } from './config.ts'
-import { serveControl } from './control/socket.ts'
-import type { Answers, Handlers } from './control/socket.ts'
-import type { SessionStatus, Status } from './control/status.ts'
-import type { ServiceState } from './service/report.ts'
-import { SystemdLink } from './service/systemd-link.ts'
-import type { Screen } from './terminal/screen.ts'
+import { Conditions } from '../conditions.ts'
+import type { LaunchConfig } from '../config.ts'
+import { serveControl } from './socket.ts'
+import type { Answers, Handlers } from './socket.ts'
+import type { SessionStatus, Status } from './status.ts'
+import type { ServiceState } from '../service/report.ts'
+import { SystemdLink } from '../service/systemd-link.ts'
+import type { Screen } from '../terminal/screen.ts'
 
 export interface PresenceOptions {
   kind: Status['kind']

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram } from '@nestri/runtime'
 import type { RoomToRun } from './prepare.ts'
-import { launchCommand } from './terminal/summary.ts'
+import { launchCommand } from '../terminal/summary.ts'
 
 /** Debian's first. */
 const WAD_FOLDERS = ['/usr/share/games/doom', '/usr/share/doom', '/usr/share/freedoom', '/usr/local/share/games/doom']
