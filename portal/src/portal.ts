@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The portal put together: its state, its connections to the relays, and the requests that come over them.
+// Builds the portal, the server behind the library's page: its state, its connections to the relays, and the handling
+// of the requests that arrive over them. Requests go to http/routes.ts, and core/decide.ts starts and ends sessions.
 
 import { randomBytes } from 'node:crypto'
 import { createServer } from 'node:http2'
@@ -38,13 +39,18 @@ import { Library } from './state/library.ts'
 import { PortalMetrics } from './state/metrics.ts'
 import { Warnings } from './state/warnings.ts'
 
+/** How often sessions and relays are checked if nothing else triggers it. */
 const TICK_MS = 1_000
+/** How often unused accounts are looked for. */
 const EXPIRY_CHECK_MS = 3_600_000
-/** How long a request counts as use. */
+/** The portal counts as in use for this long after a signed-in person's request. */
 const IN_USE_MS = 30_000
-/** How long a shutdown waits for the stores. */
-const LAST_SAVE_MS = 2_000
-/** Node counts unsent responses, and every page gets its list of games at once after a restart. They share one buffer. */
+/** How long a shutdown or a maintenance request waits for the documents to be stored. */
+const SAVE_TIMEOUT_MS = 2_000
+/**
+ * The memory limit of an HTTP/2 session. After a restart every page gets the list of games at once. Node counts each
+ * unsent response in full, although they all share one buffer, so the limit must be high.
+ */
 const MAX_UNSENT_MB = 1_024
 
 export interface PortalOptions {
@@ -55,12 +61,13 @@ export interface PortalOptions {
   /** Called once when a warning begins. By default, it is logged. */
   onWarning?: (warning: Warning) => void
   registry?: Registry
-  /** Unix ms. */
+  /** Returns the current time in Unix ms. */
   now?: () => number
 }
 
+/** One library's portal. Call `start` to load its documents; disposing of it stores them a last time. */
 export class Portal implements AsyncDisposable {
-  /** Listens on no port. It is handed the connections to the relays. */
+  /** The HTTP/2 server. It listens on no port: `relays` connects to each relay and hands it that connection. */
   readonly server: Http2Server
   readonly relays: Relays
   readonly registry: Registry
@@ -69,7 +76,7 @@ export class Portal implements AsyncDisposable {
   readonly #streams: Streams
   #timer: NodeJS.Timeout | undefined
   #ticking: Promise<void> | undefined
-  #isTickWanted = false
+  #needsAnotherTick = false
   #games: readonly Game[] = []
   #expiryCheckedAtMs = -Infinity
   #usedAtMs = -Infinity
@@ -81,7 +88,7 @@ export class Portal implements AsyncDisposable {
     const audit = new Audit(now, (entry) => {
       try {
         onAudit(entry)
-        // On a full disk, a short line may still fit after a longer one has failed.
+        // Keep the warning while the disk is full, because a short line may still fit after a longer one has failed.
         if (backend.diskWarning?.() === undefined) warnings.set('audit', undefined)
       } catch (error) {
         warnings.set('audit', {
@@ -119,12 +126,12 @@ export class Portal implements AsyncDisposable {
     })
   }
 
-  /** Rejects if a document turns out to be damaged. The program has to end then. */
+  /** Rejects if a stored document turns out to be damaged. The process must then exit. */
   get failed(): Promise<never> {
     return this.#failure.promise
   }
 
-  /** From the end of `start` until the portal is disposed of. */
+  /** True from the end of `start` until the portal is disposed of. */
   get isStarted(): boolean {
     return this.#timer !== undefined
   }
@@ -134,18 +141,21 @@ export class Portal implements AsyncDisposable {
     return this.#streams.count > 0 || Math.abs(this.#services.now() - this.#usedAtMs) < IN_USE_MS
   }
 
-  /** What the host's page warns of now. */
+  /** The warnings that the Host page currently shows. */
   get warnings(): Warning[] {
     return this.#services.warnings.all
   }
 
-  /** Undefined while the library is open. */
+  /** The message and deadline of the current maintenance. Undefined while the library is open. */
   get closed(): Closing | undefined {
     const { closed } = this.#services.library.state.accounts
     return closed && { message: closed.message, endsAt: new Date(closed.endsAt).toISOString() }
   }
 
-  /** The records that all sessions would get if they ended now. For a backend whose sessions end with it. */
+  /**
+   * Returns the audit entries that all sessions would get if they ended now. A backend whose sessions end with its
+   * process writes these at shutdown.
+   */
   openRecords(result: string): AuditEntry[] {
     const { sessions, queue } = this.#services.library.state.play
     const atUnixMs = this.#services.now()
@@ -155,7 +165,7 @@ export class Portal implements AsyncDisposable {
     }))
   }
 
-  /** Who plays or waits, by name. `since` is ISO 8601. */
+  /** The running and queued sessions, with the names of person and game. `since` is an ISO 8601 time. */
   get sessions(): {
     person: string
     game: string
@@ -177,7 +187,7 @@ export class Portal implements AsyncDisposable {
   }
 
   /**
-   * Reads the documents, and begins to connect to the relays.
+   * Loads the stored documents (accounts and sessions), and starts connecting to the relays.
    * @throws {NestriError} ERR_PORTAL_DOCUMENT, or the store's error
    */
   async start(): Promise<void> {
@@ -195,7 +205,10 @@ export class Portal implements AsyncDisposable {
     this.#tick()
   }
 
-  /** A new one-time link for the host, as the part after the library's address. It is also the way back in. */
+  /**
+   * Creates a one-time sign-in link for the host, and returns the part after the library's address. A host who has lost
+   * access also signs in again with it.
+   */
   async hostInvite(): Promise<string> {
     const { library, audit } = this.#services
     const { handle, secret } = await library.updateNow(({ accounts }, facts) => invite(firstHost(accounts), facts))
@@ -204,7 +217,8 @@ export class Portal implements AsyncDisposable {
   }
 
   /**
-   * Closes or opens the library as the Host page does. It checks no rights, so offer it only beside `hostInvite`.
+   * Closes or opens the library, as the Host page does. It checks no rights, so expose it only to callers who may also
+   * call `hostInvite`.
    * @param input a MaintenanceRequest
    * @throws {NestriError} ERR_MESSAGE_FORMAT
    */
@@ -216,8 +230,8 @@ export class Portal implements AsyncDisposable {
         request.action === 'close-library' ? closeLibrary(request, { state, facts }) : openLibrary({}, { state }),
       )
       audit.record({ actor: '', action: request.action, target, address: '', result: 'ok' })
-      // A script may restart the machine next.
-      await library.save(LAST_SAVE_MS)
+      // Store the change before answering, because the calling script may restart the machine next.
+      await library.save(SAVE_TIMEOUT_MS)
     }
     const { closed } = this
     const { sessions, closing } = library.state.play
@@ -226,7 +240,7 @@ export class Portal implements AsyncDisposable {
     return { ...(closed && { closed }), sessions: sessions.length + closing.length, isStored }
   }
 
-  /** Takes over documents that were restored since `start`. Never rejects; a damaged one rejects `failed`. */
+  /** Loads documents that a restore has replaced since `start`. Never rejects; a damaged document rejects `failed`. */
   async reload(): Promise<void> {
     await this.#services.library.reload().catch((error: unknown) => {
       if (error instanceof NestriError) this.#onError(error)
@@ -240,14 +254,15 @@ export class Portal implements AsyncDisposable {
     this.relays[Symbol.dispose]()
     await this.#ticking
     await this.#services.savesJobs[Symbol.asyncDispose]()
-    await this.#services.library.save(LAST_SAVE_MS)
+    await this.#services.library.save(SAVE_TIMEOUT_MS)
     this.#streams[Symbol.dispose]()
   }
 
+  /** Reads the state of relays and backend, and updates the sessions. Calls during a tick cause one more tick. */
   #tick(): void {
     if (this.#timer === undefined) return
-    this.#isTickWanted = this.#ticking !== undefined
-    if (this.#isTickWanted) return
+    this.#needsAnotherTick = this.#ticking !== undefined
+    if (this.#needsAnotherTick) return
     const { library, backend, metrics, onError } = this.#services
     this.relays.follow(backend.relays())
     this.#checkViewers()
@@ -257,13 +272,15 @@ export class Portal implements AsyncDisposable {
     this.#checkWarnings()
     this.#services.savesJobs.expire()
     this.#expireAccounts().catch(onError)
-    const changedGames = backend.games() === this.#games ? [] : (this.#games = backend.games())
+    const games = backend.games()
+    const changedGames = games === this.#games ? [] : games
+    this.#games = games
     this.#ticking = library
       .updateNow(({ accounts }) => followMerges(accounts, changedGames))
       .then(() => metrics.observe(library.state, library.facts()), onError)
       .finally(() => {
         this.#ticking = undefined
-        if (this.#isTickWanted) this.#tick()
+        if (this.#needsAnotherTick) this.#tick()
       })
   }
 
@@ -281,7 +298,8 @@ export class Portal implements AsyncDisposable {
     const { library, metrics } = this.#services
     for (const { home } of [...play.sessions, ...library.state.play.sessions])
       this.#services.savesJobs.sizes.delete(home)
-    // A visitor who is away still has a resume token, and may come back while the portal is down.
+    // Remove a dismissed visitor's pass at the relay even if they are offline. Otherwise their resume token would let
+    // them back in while the portal is down.
     for (const { room, visitors } of library.state.play.sessions) {
       for (const { id } of play.sessions.find((before) => before.room === room)?.visitors ?? [])
         if (!visitors.some((visitor) => visitor.id === id)) this.relays.removePass(room, id)
@@ -292,7 +310,10 @@ export class Portal implements AsyncDisposable {
     this.#streams.publish()
   }
 
-  /** Notes who is here, and removes everybody who is not admitted. That also covers a relay that has lost its records. */
+  /**
+   * Records which viewers are connected, and removes those whom no session admits. This also corrects a relay that has
+   * lost its list of revoked passes.
+   */
   #checkViewers(): void {
     const { library } = this.#services
     const { accounts, play } = library.state

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `operator portal RELAY`: the portal of one relay. It shares the operator's image, but not its pod or its rights.
+// The entry point of `operator portal RELAY`, which serves the library of one relay. It connects @nestri/portal to the
+// cluster. The portal shares the operator's image, but has its own pod and its own rights.
 
 import { Portal } from '@nestri/portal'
 import { createSigner, RelayRefusal } from '@nestri/room'
@@ -24,13 +25,13 @@ import { ClusterHomeJobs } from './home-jobs.ts'
 import { CLOSED_ANNOTATION, libraryUrl } from './library-status.ts'
 
 const RETRY_MS = 1_000
-/** Longer than the Lease of a portal that was killed. */
+/** How long a maintenance request waits for the portal to start. The Lease of a killed portal expires sooner. */
 const START_WITHIN_MS = 20_000
-/** How soon a restored document counts. The portal has no right to watch Secrets. */
+/** How often the stored documents are read again to notice a restore. The portal has no right to watch Secrets. */
 const RELOAD_MS = 3_000
 
 /**
- * Serves the library once it has the Lease, until the app's signal aborts.
+ * Acquires the portal's Lease, and then serves the library until the app's signal aborts.
  * @throws {LeaseLostError} if another portal has taken over
  */
 export async function runPortal(
@@ -47,53 +48,54 @@ export async function runPortal(
   const keySecret = { namespace, name: relayNames.portalKey(name) }
   const key = documentStore(kube.client, resources.secrets, keySecret, PORTAL_FILES.key)
   let signer: Sign | undefined
-  const sign: Sign = async (claims) => await (signer ??= await signerOf(await key.read()))(claims)
+  const sign: Sign = async (claims) => await (signer ??= await parseSigner(await key.read()))(claims)
   const homeJobs = new ClusterHomeJobs(kube.client, { namespace, name })
   const isLeader = (): boolean => fence.writableForMs() > 0
   const backend = { ...clusterBackend(kube, { namespace, name }), homeJobs, sign, isLeader }
   const onAudit = (entry: object): void => log.info(entry, 'audit')
   const portal = new Portal({ backend, settings: config.portal, log, registry, onAudit })
-  let obstacle = 'the portal is starting, or another one still holds the Lease'
+  let unavailableReason = 'the portal is starting, or another one still holds the Lease'
   portal.relays.on('failed', (error) => {
     if (!(error instanceof RelayRefusal)) return
-    // A restored key has the id of the one that it replaces, so any refusal may mean that ours is out of date.
+    // A restore may have replaced the key without changing its ID, so read the key again after every refusal.
     signer = undefined
-    obstacle = "the relay has not read the portal's key yet, which takes up to two minutes"
+    unavailableReason = "the relay has not read the portal's key yet, which takes up to two minutes"
   })
   const hostLink = async (): Promise<string> => {
-    if (portal.relays.openCount === 0) throw new Error(obstacle)
+    if (portal.relays.openCount === 0) throw new Error(unavailableReason)
     return await inviteHost(portal, config.portal.url || libraryUrl(backend.relay()?.status), name)
   }
   const maintenance = async (request: string): Promise<object> => {
-    // The pod is ready before it has the Lease, so a script may ask a little too early.
+    // The pod reports ready before it holds the Lease, so a script's request may arrive before the portal starts.
     await waitFor(() => portal.isStarted, { what: 'the portal', deadlineMs: START_WITHIN_MS }).catch(() => undefined)
-    if (!portal.isStarted) throw new Error(obstacle)
+    if (!portal.isStarted) throw new Error(unavailableReason)
     return await maintain(portal, backend.sessions, request)
   }
   stack.use(await serveControl({ 'host-link': hostLink, maintenance }))
-  // The chart is installed before there is a relay, so the pod is ready while it waits for one.
-  const missing = async (): Promise<string | undefined> =>
+  // The chart is installed before any relay exists, so the pod reports ready and waits here for its relay.
+  const findStartProblem = async (): Promise<string | undefined> =>
     backend.relay()?.spec.portal === undefined
       ? `there is no NestriRelay ${name} with spec.portal in namespace ${namespace}`
       : await Promise.all([claimDocuments(backend, config.identity), key.read()]).then(() => undefined, messageOf)
-  const run = async (end: AbortSignal): Promise<void> => {
-    // Its last write has to come before the Lease is released.
+  const serve = async (end: AbortSignal): Promise<void> => {
+    // Close the portal inside the leader's task, so that its last write comes before the Lease is released.
     await using _portal = portal
-    for (let reason = await missing(); reason !== undefined; reason = await missing()) {
-      if (reason !== obstacle) log.warn({ reason }, 'portal waits')
-      obstacle = reason
+    for (let reason = await findStartProblem(); reason !== undefined; reason = await findStartProblem()) {
+      if (reason !== unavailableReason) log.warn({ reason }, 'portal waits')
+      unavailableReason = reason
       await pause(RETRY_MS, end)
       if (end.aborted) return
     }
-    obstacle = `no pod of NestriRelay ${name} answers`
+    unavailableReason = `no pod of NestriRelay ${name} answers`
     await portal.start()
     await Promise.race([portal.failed, untilAborted(end), keepReloading(portal, backend.sessions, end)])
   }
   const ports = { probes: { port: probePort, address: '' }, metrics: { port: metricsPort, address: '' } }
-  const work = { informers: backend.informers, controllers: [], leaderOnly: [{ run }] }
+  const work = { informers: backend.informers, controllers: [], leaderOnly: [{ run: serve }] }
   await runManager({ ...ports, ...work, log, registry, ...(election && { election }) }, signal)
 }
 
+/** Takes over from an earlier portal: makes its writes in flight fail, and withdraws its jobs on saved games. */
 async function claimDocuments(
   { people, sessions, homeJobs }: ClusterBackend & { homeJobs: ClusterHomeJobs },
   identity: string,
@@ -108,33 +110,33 @@ async function inviteHost(portal: Portal, url: string | undefined, relay: string
   return url.replace(/\/$/, '') + (await portal.hostInvite())
 }
 
-/** Publishes the result before it answers, so that a script's next `nestri status` shows it. */
+/** Runs a maintenance request. It updates the annotation first, so that the next `nestri status` shows the result. */
 async function maintain(portal: Portal, sessions: ClusterDocument, request: string): Promise<object> {
-  const before = closedText(portal)
+  const before = closedAnnotation(portal)
   const state = await portal.maintain(JSON.parse(request))
-  if (closedText(portal) !== before) await publishClosed(portal, sessions)
+  if (closedAnnotation(portal) !== before) await publishClosed(portal, sessions)
   return state
 }
 
-function closedText({ closed }: Portal): string | undefined {
+function closedAnnotation({ closed }: Portal): string | undefined {
   return closed && JSON.stringify(closed)
 }
 
 async function publishClosed(portal: Portal, sessions: ClusterDocument): Promise<void> {
-  const published = sessions.annotate(CLOSED_ANNOTATION, closedText(portal))
+  const published = sessions.annotate(CLOSED_ANNOTATION, closedAnnotation(portal))
   await logFailure(published, 'nestri status cannot show yet whether the library is closed')
 }
 
 async function keepReloading(portal: Portal, sessions: ClusterDocument, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     await portal.reload()
-    // The Host page and a restore also close and open the library.
-    if (sessions.annotation(CLOSED_ANNOTATION) !== closedText(portal)) await publishClosed(portal, sessions)
+    // The Host page or a restore may also have closed or opened the library, so keep the annotation up to date.
+    if (sessions.annotation(CLOSED_ANNOTATION) !== closedAnnotation(portal)) await publishClosed(portal, sessions)
     await pause(RELOAD_MS, signal)
   }
 }
 
-async function signerOf(text = ''): Promise<Sign> {
+async function parseSigner(text = ''): Promise<Sign> {
   const jwk = JSON.parse(text) as { kid: string }
   return await createSigner(jwk, jwk.kid)
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Moves sessions along: ends what must end, counts minutes, and starts what has a place. It runs after every change and
-// once a second, and depends only on the documents and the facts, so it continues after any crash.
+// Decides which sessions end and which queued ones start, and counts playing time. It runs after every change and once
+// a second. It reads only the stored documents and the current facts, so it resumes correctly after a crash.
+// The portal creates no rooms itself. It stores a *wish* for each session, and the operator or the launcher starts a
+// room for each wish.
 
 import type { Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
@@ -17,38 +19,46 @@ import { endSession, maxSessions, startUnattended } from './sessions.ts'
 import { followGpu } from './usage.ts'
 import { dropStaleVisitors } from './visitors.ts'
 
-const NO_ROOM_MS = 2 * MINUTE_MS
-const MAX_RECENT = 6
+/** A session fails if its room has not appeared this long after its start. */
+const ROOM_CREATION_TIMEOUT_MS = 2 * MINUTE_MS
+/** The length of a person's list of recently played games. */
+const MAX_RECENT_GAMES = 6
 
+/**
+ * Updates `state` in place: ends the sessions that must end, updates the rest, and fills free places from the queue.
+ */
 export function decide(state: State, facts: Facts): void {
   const { accounts, play } = state
   const people = new Map(accounts.people.map((person) => [person.handle, person]))
   followPlayingAlong(state, facts)
-  // The queue comes first: somebody who has left it shortens no session.
+  // Handle the queue first. Idle sessions end sooner while somebody waits, and a person who has left must not count.
   for (const session of [...play.queue, ...play.sessions]) {
     const owner = people.get(session.person)
     if (owner !== undefined) followPause(accounts.limits, owner, session, facts)
-    const end = owner === undefined ? { reason: 'removed' as const } : endOf(state, owner, session, facts)
+    const end = owner === undefined ? { reason: 'removed' as const } : reasonToEnd(state, owner, session, facts)
     if (end !== undefined) endSession(state, session, end, facts)
-    else if (owner !== undefined) follow(state, owner, session, facts)
+    else if (owner !== undefined) updateSession(state, owner, session, facts)
   }
+  // An ended session keeps its place until its room is gone and can no longer be created.
   const closing = play.closing.filter(({ room }) => facts.rooms.has(room) || facts.isWishStored(room))
   if (closing.length < play.closing.length) play.closing = closing
   startUnattended(state, facts)
   startQueued(state, facts)
 }
 
-function endOf({ accounts, play }: State, owner: Person, session: Session, facts: Facts): End | undefined {
+/** Returns why the session must end now, or undefined if it continues. */
+function reasonToEnd({ accounts, play }: State, owner: Person, session: Session, facts: Facts): End | undefined {
   const { nowMs } = facts
   const game = facts.games.get(session.game)
-  // A running game goes on while its file is being edited, or has gone.
+  // A started session continues if its game is missing from the list, as while the game's file is being edited.
   const needsGame = game !== undefined || session.startedAt === undefined
   if (needsGame && !maySee(accounts, owner, game)) return { reason: 'removed' }
-  // A change of game still needs this session's group.
-  const ofRoom = facts.isWithdrawing(session.room) ? undefined : roomEnd(session, facts)
-  if (ofRoom !== undefined) return ofRoom
+  // Ignore the room's end while the change that caused it is being stored. If that change switches to another game, it
+  // still needs this session's group of players.
+  const fromRoom = facts.isWithdrawing(session.room) ? undefined : reasonFromRoom(session, facts)
+  if (fromRoom !== undefined) return fromRoom
   const { closed } = accounts
-  // Those who wait for their game have nothing to save, and need no countdown.
+  // Maintenance ends a session at once if its game is not ready yet, because there is nothing to save.
   if (closed !== undefined && (session.readyAt === undefined || nowMs >= closed.endsAt))
     return { reason: 'host', detail: `Maintenance: ${closed.message}`, isMaintenance: true }
   if (leftMs(accounts.limits, owner, session, nowMs) <= 0 && !isInstaller(session, facts)) return { reason: 'time' }
@@ -56,11 +66,12 @@ function endOf({ accounts, play }: State, owner: Person, session: Session, facts
   return nowMs >= abandonedAtMs({ accounts, play }, session, facts) ? { reason: 'idle' } : undefined
 }
 
-function roomEnd({ room, hasRoom, startedAt = Infinity }: Session, { rooms, nowMs }: Facts): End | undefined {
+/** Returns a reason to end the session if its room has ended, was deleted, or was never created. */
+function reasonFromRoom({ room, hasRoom, startedAt = Infinity }: Session, { rooms, nowMs }: Facts): End | undefined {
   const status = rooms.get(room)
   if (status !== undefined) return status.step === 'ended' ? status : undefined
   if (hasRoom) return { reason: 'host' }
-  if (nowMs - startedAt < NO_ROOM_MS) return undefined
+  if (nowMs - startedAt < ROOM_CREATION_TIMEOUT_MS) return undefined
   return {
     reason: 'failed',
     detail: 'No room was created.',
@@ -68,7 +79,8 @@ function roomEnd({ room, hasRoom, startedAt = Infinity }: Session, { rooms, nowM
   }
 }
 
-function follow(state: State, owner: Person, session: Session, facts: Facts): void {
+/** Updates a session that continues: its readiness, playing time, time limit and visitors. */
+function updateSession(state: State, owner: Person, session: Session, facts: Facts): void {
   const { limits } = state.accounts
   const { nowMs } = facts
   const status = facts.rooms.get(session.room)
@@ -76,15 +88,17 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
   followGpu(session, status)
   if (status?.step === 'ready' && session.readyAt === undefined) {
     session.readyAt = nowMs
-    if (!isInstaller(session, facts)) owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT)
+    if (!isInstaller(session, facts))
+      owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT_GAMES)
   }
   const { readyAt = nowMs, pausedAt } = session
-  // All sessions are counted at the full minute, in one write.
+  // Count playing time only at each full minute, so that all sessions share one write.
   if (pausedAt === undefined && countedUntilMs(owner, readyAt) < nowMs - (nowMs % MINUTE_MS))
     count(limits, owner, session, nowMs)
-  const playsOnMs = pausedAt === undefined ? nowMs : pausedAt + pauseLimitMs(session, facts)
-  const lengthMs = playsOnMs - readyAt + leftMs(limits, owner, session, nowMs)
-  // A pause counts as the longest one and never shortens the wish, which would otherwise be stored each second.
+  const resumesAtMs = pausedAt === undefined ? nowMs : pausedAt + pauseLimitMs(session, facts)
+  const lengthMs = resumesAtMs - readyAt + leftMs(limits, owner, session, nowMs)
+  // Assume that a pause lasts as long as it may, and never lower the limit during it. Otherwise `seconds` would change,
+  // and be stored, every second.
   const minSeconds = pausedAt === undefined ? 0 : session.seconds
   const isLimited = Number.isFinite(lengthMs) && !isInstaller(session, facts)
   session.seconds = isLimited ? Math.max(minSeconds, Math.ceil(lengthMs / 1_000)) : 0
@@ -93,22 +107,24 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
   followWanted(state, session, facts)
 }
 
+/** Starts queued sessions in order, as long as there are free places. */
 function startQueued(state: State, facts: Facts): void {
   const { accounts, play } = state
   const taken = new Set([...[...play.sessions, ...play.closing].map(({ room }) => room), ...facts.rooms.keys()])
-  let free = maxSessions(state, facts) - taken.size
+  let freePlaces = maxSessions(state, facts) - taken.size
   for (const session of [...play.queue]) {
     const game = facts.games.get(session.game)
     const owner = findPerson(accounts, session.person)
-    if (free <= 0) return
+    if (freePlaces <= 0) return
     if (game === undefined || owner === undefined) continue
     const usesHostHome = game.home.of === 'host'
-    // Others may pass. The room in the way frees a place when it goes, and this session is still first then.
+    // Skip a session whose person or home is still in another room, and let later ones start. When that room ends, it
+    // frees a place, and this session is still ahead in the queue.
     const isBlocked = [...play.sessions, ...play.closing].some(
       (other) => other.person === session.person || (other.usesHostHome && usesHostHome),
     )
     if (isBlocked) continue
-    free--
+    freePlaces--
     play.queue = play.queue.filter(({ room }) => room !== session.room)
     applyVideoRules(session, accounts.video, game.source !== undefined)
     applyEdit(state, session)
@@ -124,6 +140,7 @@ function startQueued(state: State, facts: Facts): void {
   }
 }
 
+/** Copies the host's settings for the game into the session. */
 function applyEdit({ accounts }: State, session: Session): void {
   const { seats, gamepadPreset } = editOf(accounts, session.game)
   if (seats !== undefined) session.seats = seats

@@ -32,8 +32,10 @@ import { SAVES_HANDLERS, serveSavesFile } from './saves-commands.ts'
 import type { Streams } from './streams.ts'
 
 const SCHEMAS = { ...publicCommands, ...playerCommands, ...accountCommands, ...hostCommands, ...gatewayCommands }
-/** These say nothing about a person or a secret. */
-const UNLOGGED = /^ERR_(TOO_OFTEN|SIGNED_OUT|PROFILE_LOCKED|PORTAL_ORIGIN|PAIRING_GONE|MESSAGE_)/
+/** Refusals with these codes stay out of the audit log, because they say nothing about a person or a secret. */
+const UNAUDITED_CODES = /^ERR_(TOO_OFTEN|SIGNED_OUT|PROFILE_LOCKED|PORTAL_ORIGIN|PAIRING_GONE|MESSAGE_)/
+/** Limits how much of a client's path an error quotes. */
+const MAX_QUOTED_CHARS = 100
 
 const GET_HANDLERS: Record<GetPath, (context: Context, url: URL, streams: Streams) => Promise<void> | void> = {
   ...PROVIDER_ROUTES,
@@ -43,39 +45,40 @@ const GET_HANDLERS: Record<GetPath, (context: Context, url: URL, streams: Stream
     await serveCover(context, pathname.slice(`${PORTAL_PATH}covers/`.length)),
   'saves-file': (context, { searchParams }) => serveSavesFile(context, searchParams.get('job') ?? ''),
   events: (context, { searchParams }, streams) => {
-    touch(context)
+    renewDevice(context)
     const { request, response } = context.exchange
     const pollAfter = searchParams.has('poll') ? String(request.headers['last-event-id'] ?? '') : undefined
     streams.add(currentCaller(context), response, searchParams.has('host'), pollAfter)
   },
 }
 
-/** Never rejects. */
+/** Answers one request. Never rejects: an error becomes the response. */
 export async function handle(services: Services, exchange: Exchange, streams: Streams): Promise<void> {
   const url = URL.parse(exchange.request.url, 'http://portal') ?? new URL('http://portal')
   const path = findRoute(exchange.request.method, url.pathname.slice(PORTAL_PATH.length))
   if (path === undefined)
-    return refuse(exchange, new NestriError('ERR_NOT_FOUND', { path: url.pathname.slice(0, 100) }))
+    return refuse(exchange, new NestriError('ERR_NOT_FOUND', { path: url.pathname.slice(0, MAX_QUOTED_CHARS) }))
   const route = ROUTES[path]
   const context = { ...services, exchange, route }
   try {
     admit(context)
     if (isKeyOf(GET_HANDLERS, path)) await GET_HANDLERS[path](context, url, streams)
     else exchange.json(200, await runCommand(context, path))
-    if (exchange.target !== undefined) record(context, path, exchange.result)
+    if (exchange.target !== undefined) recordOutcome(context, path, exchange.result)
   } catch (error) {
     const refusal = error instanceof NestriError ? error : new NestriError('ERR_INTERNAL')
     if (['ERR_INTERNAL', 'ERR_PORTAL_STORAGE', 'ERR_PORTAL_DOCUMENT'].includes(refusal.code)) services.onError(error)
-    if (!UNLOGGED.test(refusal.code) && !route.isQuiet) record(context, path, refusal.code)
+    if (!UNAUDITED_CODES.test(refusal.code) && !route.isQuiet) recordOutcome(context, path, refusal.code)
     refuse(exchange, refusal, route.isNavigation)
   }
 }
 
+/** Throws unless the request has the origin and the rights that its route needs, and is within its rate limit. */
 function admit(context: Context): void {
   const { route, exchange, rates } = context
   if (route.method === 'POST') exchange.assertFromOurPage()
   if (route.caller === 'gateway' && !exchange.isFromGateway) throw new NestriError('ERR_GATEWAY_SECRET')
-  // A PIN may have been set elsewhere while somebody else was using this browser.
+  // Check the locks on every request: a PIN may have been set on another device while this browser was in use.
   lockProfiles(context, exchange.tokens[0])
   const isFromHost = needsSignIn(route) && isHost(authorize(context))
   if (route.rate === 'unlimited' || (route.rate === 'commands' && isFromHost)) return
@@ -117,25 +120,27 @@ function greeting(context: Context): Greeting {
   }
 }
 
-/** Extends the life of the device and its cookie, with at most one write a day. */
-function touch(context: Context): void {
+/** Renews the device's sign-in and its cookie, at most once a day to limit writes. */
+function renewDevice(context: Context): void {
   const { library, exchange, now, onError } = context
   const { person, device } = currentCaller(context)
   if (now() - device.usedAt < DAY_MS) return
   exchange.keepTokens(exchange.tokens)
   library
     .updateNow(({ accounts }, { nowMs }) => {
-      for (const one of findPerson(accounts, person.handle)?.devices ?? [])
-        if (one.hash === device.hash) one.usedAt = nowMs
+      for (const stored of findPerson(accounts, person.handle)?.devices ?? [])
+        if (stored.hash === device.hash) stored.usedAt = nowMs
     })
     .catch(onError)
 }
 
-function record({ audit, metrics, exchange, route, rates }: Context, action: RoutePath, result: string): void {
+/** Counts a sign-in attempt, and writes the request's result to the audit log. */
+function recordOutcome({ audit, metrics, exchange, route, rates }: Context, action: RoutePath, result: string): void {
   const { actor, target = '', address } = exchange
   const method = route.signIn
   if (method !== undefined) metrics.signIns.inc({ method, result: result === 'ok' ? 'ok' : 'refused' })
-  // All strangers share one count, so that many addresses cannot rotate the log away either.
+  // Logged refusals are rate-limited, so that they cannot push other entries out of the log. All anonymous callers
+  // share one limit, so using many addresses does not help.
   if (result === 'ok' || rates.tryTake('logged refusals', actor))
     audit.record({ actor, action, target, address, result })
 }
