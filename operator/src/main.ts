@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The operator: turns NestriRoom and NestriRelay resources into running rooms and relays. Its image also runs the
-// self-test, the library's portal and scheduled backups.
+// The operator's entry point. Without a command it runs operator.ts, which turns NestriRoom and NestriRelay resources
+// into running rooms and relays. The same image also runs the commands in USAGE.
 
 import { setFlagsFromString } from 'node:v8'
 import { ExitError, runApp, systemClock } from '@nestri/runtime'
@@ -13,6 +13,9 @@ import { createKube } from './kube/kube.ts'
 import { runOperator } from './operator.ts'
 import { printHostLink, printMaintenance } from './portal/control.ts'
 import { readSelfTestArguments, selfTest } from './self-test.ts'
+
+/** Exit status for a wrong command line: EX_USAGE of sysexits.h. */
+const EXIT_USAGE = 64
 
 const USAGE = `Usage: operator [self-test [--namespace NAME] [--relay NAME] [--timeout-seconds N] [--pod-ip ADDRESS]]
        operator portal RELAY
@@ -36,11 +39,12 @@ or ~/.kube/config, and takes its settings from environment variables (docs/confi
 `
 
 async function runHomeJob([home, tokenHash]: readonly string[], { signal, log }: App): Promise<void> {
-  if (!home || !tokenHash) throw new ExitError(64, `home-job needs a folder and a token's hash\n\n${USAGE}`)
+  if (!home || !tokenHash) throw new ExitError(EXIT_USAGE, `home-job needs a folder and a token's hash\n\n${USAGE}`)
   const { serveHome } = await import('./portal/home-job-http.ts')
   await serveHome({ home, tokenHash, listen: { port: HOME_JOB_PORT }, signal, log })
 }
 
+/** Runs the command that the command line names, or the operator if it names none. */
 async function main(app: App, config: OperatorConfig): Promise<void> {
   const { signal, log } = app
   const [command, ...args] = commandLine()
@@ -50,18 +54,18 @@ async function main(app: App, config: OperatorConfig): Promise<void> {
   }
   if (command === 'host-link') return await printHostLink()
   if (command === 'maintenance') {
-    if (args[0] === undefined) throw new ExitError(64, `maintenance needs a request\n\n${USAGE}`)
+    if (args[0] === undefined) throw new ExitError(EXIT_USAGE, `maintenance needs a request\n\n${USAGE}`)
     return await printMaintenance(args[0])
   }
   if (command === 'home-job') return await runHomeJob(args, app)
   if (command === 'scan') {
     const [volume, tokenHash, address] = args
-    if (!volume || !tokenHash) throw new ExitError(64, `scan needs a folder and a token's hash\n\n${USAGE}`)
+    if (!volume || !tokenHash) throw new ExitError(EXIT_USAGE, `scan needs a folder and a token's hash\n\n${USAGE}`)
     const { serveScanner } = await import('./collection/scanner-server.ts')
     return await serveScanner({ volume, tokenHash, address, signal, log })
   }
   if (command === 'portal') {
-    if (args[0] === undefined) throw new ExitError(64, `portal needs the name of a NestriRelay\n\n${USAGE}`)
+    if (args[0] === undefined) throw new ExitError(EXIT_USAGE, `portal needs the name of a NestriRelay\n\n${USAGE}`)
     const { runPortal } = await import('./portal/run.ts')
     return await runPortal(args[0], config, await findCluster(config.access), app)
   }
@@ -75,26 +79,32 @@ async function main(app: App, config: OperatorConfig): Promise<void> {
     await using kube = createKube({ access, userAgent: 'nestri-self-test', log })
     return await selfTest(kube.client, options, { log, signal })
   }
-  if (command !== undefined) throw new ExitError(64, `"${command}" is not a command\n\n${USAGE}`)
+  if (command !== undefined) throw new ExitError(EXIT_USAGE, `"${command}" is not a command\n\n${USAGE}`)
   const access = await findCluster(config.access)
   await runOperator(
     {
-      ...{ config, access, log, clock: systemClock },
+      config,
+      access,
+      log,
+      clock: systemClock,
       onListening: (ports) => log.info({ ...ports, identity: config.identity }, 'operator started'),
     },
     signal,
   )
 }
 
-// Every change of an object makes garbage of the one before. V8 would let that grow to several times what the caches hold.
+// Each update of a cached object turns its previous version into garbage. By default, V8 would let the heap grow to
+// several times the size of the caches before it collects that garbage.
 setFlagsFromString('--heap-growing-percent=30')
 
+// runApp needs the log level from the configuration. An error in the configuration is thrown later, inside runApp,
+// which reports it and sets the exit status.
 let config: OperatorConfig | undefined
-let problem: unknown
+let configError: unknown
 try {
   config = readConfig()
 } catch (error) {
-  problem = error
+  configError = error
 }
 await runApp(
   {
@@ -102,7 +112,7 @@ await runApp(
     logLevel: config?.settings.verbose === true ? 'debug' : 'info',
   },
   async (app) => {
-    if (config === undefined) throw problem
+    if (config === undefined) throw configError
     await main(app, config)
   },
 )

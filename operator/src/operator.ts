@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The operator put together: one connection, the caches, the controllers, and the manager that runs them.
+// Builds the operator: the connection to the API server, the caches and the controllers. kube/manager.ts then runs
+// them. To follow a room, continue with room/controller.ts.
 
 import type { Clock, Logger } from '@nestri/runtime'
 import { pause } from '@nestri/runtime'
@@ -14,6 +15,7 @@ import { createClaimController } from './claims/controller.ts'
 import { createCollectionController, SCANNER_INDEXERS } from './collection/controller.ts'
 import type { OperatorConfig } from './config.ts'
 import { BACKUP_PODS_SELECTOR, createSidecarController } from './helper-pods/sidecars.ts'
+import type { Controller } from './kube/controller.ts'
 import { createEventRecorder } from './kube/events.ts'
 import type { ClusterAccess } from './kube/kube-config.ts'
 import { createKube } from './kube/kube.ts'
@@ -45,6 +47,7 @@ import { createRelayKeys } from './relay/keys.ts'
 import { observeRelays } from './relay/metrics.ts'
 import { createZoneController } from './relay/zone-moves.ts'
 import { createRoomController } from './room/controller.ts'
+import type { RoomControllerOptions } from './room/controller.ts'
 import { observeRooms } from './room/metrics.ts'
 import {
   DEVICE_CLASSES,
@@ -61,32 +64,36 @@ export interface OperatorOptions {
   access: ClusterAccess
   log: Logger
   clock: Clock
-  /** Told of the ports once they are open. */
+  /** Called once the probe and metrics servers listen. */
   onListening?: (ports: { probes: number; metrics: number }) => void
-  /** Address of probes and metrics; empty = all. */
+  /** The address on which the probe and metrics servers listen. Empty means all addresses. */
   address?: string
 }
 
-/** Shown as `reportingController` of events. */
+/** The `reportingController` of the Kubernetes events that the operator records. */
 const REPORTING_CONTROLLER = 'nestri.io/operator'
 
 /**
  * Runs the operator until `signal` aborts.
- * @throws {LeaseLostError} where the lease was lost: the program must end
+ * @throws {LeaseLostError} if this replica loses the leader's Lease; the process must then exit
  */
 export async function runOperator(options: OperatorOptions, signal: AbortSignal): Promise<void> {
   const { config, access, log, clock, address = '' } = options
   const { settings } = config
   const metrics = createKubeMetrics()
-  // The fence asks an election that is made with the same connection.
+  // The fence blocks writes unless this replica leads. It looks `election` up late, because that needs `kube` first.
   const fence = { writableForMs: (): number => election?.writableForMs() ?? 0 }
   await using kube = createKube({
-    ...{ access, userAgent: `nestri-operator/${VERSION}`, log, metrics, clock },
+    access,
+    userAgent: `nestri-operator/${VERSION}`,
+    log,
+    metrics,
+    clock,
     ...(settings.leaderElection ? { fence } : {}),
   })
   const election = settings.leaderElection ? createElection(options, kube) : undefined
   const caches = createCaches(kube, settings)
-  observeAll(metrics.registry, caches, kube, options)
+  registerMetrics(metrics.registry, caches, kube, options)
   const recorder = createEventRecorder({
     client: kube.unfencedClient,
     reportingController: REPORTING_CONTROLLER,
@@ -105,17 +112,7 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
     clock,
   })
   const common = { client: kube.client, informers: caches, config: config.room, watcher, recorder, metrics, log, clock }
-  const { roomWorkers, watchNamespaces } = settings
-  const controllers = [
-    createClaimController({ client: kube.client, claims: caches.claims, metrics, log, clock }),
-    createRelayController({ ...common, keys, config: config.relay }),
-    createRoomController({ ...common, signers: keys, workers: roomWorkers, watchNamespaces }),
-    createShortageController({ ...common, watchNamespaces }),
-    ...[createHomeController, createCollectionController, createSidecarController].map((create) => create(common)),
-    ...[createInventoryController, createZoneController, createGameController, createSessionController].map((create) =>
-      create(common),
-    ),
-  ]
+  const controllers = createControllers(common, keys, config)
   await runManager(
     {
       log,
@@ -134,7 +131,36 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
   )
 }
 
-/** Takes part with the connection whose writes it guards. */
+/** The dependencies that the controllers share. */
+type ControllerDeps = Pick<RoomControllerOptions, 'client' | 'config' | 'metrics' | 'log' | 'recorder'> & {
+  informers: ReturnType<typeof createCaches>
+  watcher: ReturnType<typeof createRelayWatcher>
+  clock: Clock
+}
+
+function createControllers(
+  common: ControllerDeps,
+  keys: ReturnType<typeof createRelayKeys>,
+  config: OperatorConfig,
+): Controller[] {
+  const { client, informers, metrics, log, clock } = common
+  const { roomWorkers, watchNamespaces } = config.settings
+  return [
+    createClaimController({ client, claims: informers.claims, metrics, log, clock }),
+    createRelayController({ ...common, keys, config: config.relay }),
+    createRoomController({ ...common, signers: keys, workers: roomWorkers, watchNamespaces }),
+    createShortageController({ ...common, watchNamespaces }),
+    createHomeController(common),
+    createCollectionController(common),
+    createSidecarController(common),
+    createInventoryController(common),
+    createZoneController(common),
+    createGameController(common),
+    createSessionController(common),
+  ]
+}
+
+/** The election uses the unfenced client, because a replica must write the Lease before it can become the leader. */
 function createElection({ config, log, clock }: OperatorOptions, kube: Kube): LeaderElection {
   const { settings, identity } = config
   return new LeaderElection({
@@ -149,7 +175,8 @@ function createElection({ config, log, clock }: OperatorOptions, kube: Kube): Le
   })
 }
 
-function observeAll(
+/** Registers the metrics that describe rooms, relays, GPUs, collections and backups. */
+function registerMetrics(
   registry: Registry,
   caches: ReturnType<typeof createCaches>,
   { unfencedClient: client }: Kube,
@@ -166,7 +193,7 @@ function observeAll(
   observeBackups(registry, caches.backupJobs)
 }
 
-/** Every cache that a controller or a metric reads. */
+/** Creates every cache (informer) that a controller or a metric reads. The manager starts them. */
 function createCaches(kube: Kube, { watchNamespaces: namespaces, backupClaim }: OperatorConfig['settings']) {
   const backupJobs = { namespaces: backupClaim.split('/', 1), labelSelector: BACKUP_SELECTOR, optional: true }
   const children = { namespaces, labelSelector: MANAGED_BY_SELECTOR }
@@ -177,7 +204,7 @@ function createCaches(kube: Kube, { watchNamespaces: namespaces, backupClaim }: 
       transform: sharingParts(),
     }),
     relays: kube.informer(RELAYS, { namespaces }),
-    // The definitions and rights of an older chart do not have them.
+    // These two are optional, because an older chart installs neither their CRDs nor the right to read them.
     games: kube.informer(GAMES, { namespaces, optional: true, transform: sharingRoomParts() }),
     collections: kube.informer(COLLECTIONS, { namespaces, optional: true }),
     pods: kube.informer(resources.pods, {
@@ -185,10 +212,10 @@ function createCaches(kube: Kube, { watchNamespaces: namespaces, backupClaim }: 
       indexers: { ...POD_INDEXERS, ...RELAY_INDEXERS, ...HOME_JOB_INDEXERS, ...SCANNER_INDEXERS },
       transform: withoutTemplate,
     }),
-    // Not all of them have the operator's label.
+    // Some backup pods lack the operator's label, so the cache above would miss them.
     backupPods: kube.informer(resources.pods, { namespaces, labelSelector: BACKUP_PODS_SELECTOR }),
     claims: kube.informer(resources.persistentVolumeClaims, children),
-    // Games volumes are the user's own claims, which have no label.
+    // Users create the claims of games volumes themselves, so these lack the operator's label.
     allClaims: kube.informer(resources.persistentVolumeClaims, { namespaces, transform: withoutClaimDetails }),
     services: kube.informer(resources.services, { ...children, indexers: RELAY_INDEXERS }),
     statefulSets: kube.informer(resources.statefulSets, children),
@@ -199,7 +226,7 @@ function createCaches(kube: Kube, { watchNamespaces: namespaces, backupClaim }: 
     deviceClasses: kube.informer(DEVICE_CLASSES, { optional: true }),
     resourceSlices: kube.informer(RESOURCE_SLICES, { optional: true, transform: withoutAttributes }),
     runtimeClasses: kube.informer(RUNTIME_CLASSES, { optional: true }),
-    // The chart grants the right only with backup.existingClaim.
+    // The chart grants the right to read CronJobs only if backup.existingClaim is set.
     ...(backupClaim !== '' && { backupJobs: kube.informer(CRON_JOBS, backupJobs) }),
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs everything of an operator in order: probes and metrics, caches, the election, controllers; and ends it in reverse.
+// Starts the parts of an operator in this order: the metrics and probe servers, the caches, the leader election and the
+// controllers. It stops them in reverse order.
 
 import { createServer } from 'node:http'
 import { once } from 'node:events'
@@ -17,7 +18,7 @@ export interface Runnable {
   run: (signal: AbortSignal) => Promise<void>
 }
 
-/** What the manager needs of an informer, whatever its objects are. */
+/** The part of an informer that the manager uses. It does not depend on the type of the cached objects. */
 export interface ManagedInformer extends Runnable {
   readonly type: { readonly plural: string }
   readonly hasSynced: boolean
@@ -27,29 +28,35 @@ export interface ManagedInformer extends Runnable {
 export interface ManagerOptions {
   log: Logger
   registry: Registry
-  /** For `nestri_build_info`, by which alerts and dashboards know an operator. */
+  /** The `version` label of `nestri_build_info`. Alerts and dashboards recognize an operator by that metric. */
   version?: string
-  /** Of /healthz and /readyz; port 0 picks a free one. */
+  /** Where /healthz and /readyz are served. Port 0 picks a free port. */
   probes: { port: number; address: string }
   metrics: { port: number; address: string }
   informers: readonly ManagedInformer[]
   controllers: readonly Controller[]
-  /** More that only the leader runs, as the watch of a relay's rooms. Ended before the controllers drain. */
+  /**
+   * Other tasks that only the leader runs, such as the watch on the relays' rooms. They get the same stop signal as the
+   * controllers.
+   */
   leaderOnly?: readonly Runnable[]
-  /** Without it this process is the only one. */
+  /** Without an election, this process assumes that it is the only replica. */
   election?: LeaderElection
   events?: QueuedEventRecorder
-  /** Told of the ports once they are open. */
+  /** Called once the probe and metrics servers listen. */
   onListening?: (ports: { probes: number; metrics: number }) => void
 }
 
+/** How long a shutdown waits for queued events to reach the API server. */
 const FLUSH_EVENTS_MS = 2_000
-/** A line in the log while caches do not fill. */
+/** If the caches take longer than this to fill, the manager logs which ones are still empty. */
 const SLOW_SYNC_MS = 30_000
+/** How long a client of the probe server may take to send its request, or to read the response. */
+const PROBE_TIMEOUT_MS = 10_000
 
 /**
- * Runs until `signal` aborts and everything has ended in order.
- * @throws {LeaseLostError} where the lease was lost: the program must end
+ * Runs until `signal` aborts, and resolves once every part has stopped.
+ * @throws {LeaseLostError} if this replica loses the leader's Lease; the process must then exit
  */
 export async function runManager(options: ManagerOptions, signal: AbortSignal): Promise<void> {
   const { registry, version, metrics, probes } = options
@@ -60,7 +67,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   const probeServer = stack.use(await openProbeServer(probes, () => state.ready && !signal.aborted))
   options.onListening?.({ probes: probeServer.port, metrics: metricsServer.port })
 
-  // Caches outlive the leadership: a controller that finishes its work reads them.
+  // The caches have their own stop signal, because controllers still read them while they finish their work.
   const caches = new AbortController()
   const watching = Promise.all(options.informers.map(async (informer) => await informer.run(caches.signal)))
   stack.defer(async () => {
@@ -68,7 +75,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
     await watching
   })
   if (!(await untilSynced(options, signal))) return
-  // A replica that only waits is ready as well: its caches are warm, and a rolling update must go on.
+  // A standby replica also reports ready. Otherwise a rolling update would wait for it forever.
   state.ready = true
   const work = async (lost?: AbortSignal): Promise<void> => await runControllers(options, signal, lost)
   try {
@@ -79,6 +86,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   }
 }
 
+/** Waits until every cache is filled. Returns false if `signal` aborts first. */
 async function untilSynced({ informers, log }: ManagerOptions, signal: AbortSignal): Promise<boolean> {
   const synced = new AbortController()
   void pause(SLOW_SYNC_MS, synced.signal).then(() => {
@@ -98,7 +106,10 @@ async function untilSynced({ informers, log }: ManagerOptions, signal: AbortSign
   }
 }
 
-/** Until the program ends or the lease is lost; a lost lease leaves no time to finish. */
+/**
+ * Runs the controllers and the leader's other tasks. After `signal` aborts, it waits for them to finish. After `lost`
+ * aborts, it returns at once, because another replica may already lead.
+ */
 async function runControllers(options: ManagerOptions, signal: AbortSignal, lost?: AbortSignal): Promise<void> {
   const end = new AbortController()
   const onEnd = (): void => end.abort()
@@ -112,13 +123,13 @@ async function runControllers(options: ManagerOptions, signal: AbortSignal, lost
   try {
     await Promise.race([running, ...(lost === undefined ? [] : [untilAborted(lost)])])
   } finally {
-    // Where one of them has failed the others still run.
+    // If one task has failed, the others are still running and must be stopped.
     onEnd()
     for (const cause of causes) cause.removeEventListener('abort', onEnd)
   }
 }
 
-/** Metrics of the process, and which version it is. */
+/** Registers Node's process metrics, and `nestri_build_info` if a version is given. */
 export function declareProcessMetrics(registry: Registry, version: string | undefined): void {
   collectDefaultMetrics({ register: registry })
   if (version === undefined) return
@@ -131,21 +142,20 @@ export function declareProcessMetrics(registry: Registry, version: string | unde
   build.set({ version, node: process.version }, 1)
 }
 
-/** /healthz is 200 as long as the event loop turns, /readyz once `isReady`. */
+/** Serves /healthz, which always answers 200, and /readyz, which answers 503 unless `isReady` returns true. */
 async function openProbeServer(
   { port, address }: { port: number; address: string },
   isReady: () => boolean,
 ): Promise<AsyncDisposable & { port: number }> {
-  const server = createServer({ requestTimeout: 10_000 }, (request, response) => {
-    const good = request.url === '/healthz' || (request.url === '/readyz' && isReady())
-    const known = good || request.url === '/readyz'
-    const status = good ? 200 : known ? 503 : 404
+  const server = createServer({ requestTimeout: PROBE_TIMEOUT_MS }, (request, response) => {
+    const isOk = request.url === '/healthz' || (request.url === '/readyz' && isReady())
+    const isKnownPath = isOk || request.url === '/readyz'
+    const status = isOk ? 200 : isKnownPath ? 503 : 404
     response
       .writeHead(status, { 'content-type': 'text/plain' })
-      .end(good ? 'ok\n' : known ? 'not ready\n' : 'not found\n')
+      .end(isOk ? 'ok\n' : isKnownPath ? 'not ready\n' : 'not found\n')
   })
-  // Nobody waits for a client that does not read.
-  server.timeout = 10_000
+  server.timeout = PROBE_TIMEOUT_MS
   server.listen(port, address === '' ? undefined : address)
   await once(server, 'listening')
   return {

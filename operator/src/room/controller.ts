@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The room controller: which changes concern which rooms, and the parts put together.
+// Builds the room controller, and maps each change in the cluster to the rooms that must be reconciled because of it.
+// reconcile.ts handles each of those rooms.
 
 import type { Clock, Logger } from '@nestri/runtime'
 import { systemClock } from '@nestri/runtime'
@@ -32,24 +33,26 @@ export interface RoomControllerOptions {
   recorder: EventRecorder
   metrics: KubeMetrics
   log: Logger
-  /** Rooms that are worked on at the same time. */
+  /** How many rooms are reconciled at the same time. */
   workers?: number
-  /** Namespaces that this operator is responsible for; empty = all. */
+  /** The namespaces that this operator is responsible for. Empty means all. */
   watchNamespaces?: readonly string[]
   clock?: Clock
 }
 
-/** Changes of a queue are told together. */
-const QUEUE_MS = 500
-/** So many at the head of a queue are told of every change; the others look when they are told of something else. */
+/** Rooms in a GPU queue are reconciled this long after it changes, so that one reconcile covers a burst of changes. */
+const QUEUE_DEBOUNCE_MS = 500
+/** A change of a GPU queue reconciles only this many rooms at its head. The rest catch up at their next reconcile. */
 const NOTIFIED_ROOMS = 50
-/** Behind everything that a user waits for. */
-const BACKGROUND = -10
+/** A priority in the work queue below that of every reconcile that a user waits for. */
+const BACKGROUND_PRIORITY = -10
+const DEFAULT_WORKERS = 16
 
-/** Makes the controller of rooms; it works once it is run. */
+/** Creates the controller of NestriRooms. It reconciles nothing until its `run` is called. */
 export function createRoomController(options: RoomControllerOptions): Controller {
-  const { client, informers, watcher, config, clock = systemClock, metrics, log, workers = 16 } = options
-  // Filled below; nothing changes before the informers run, and a late handler is only told what is there.
+  const { client, informers, watcher, config, clock = systemClock, metrics, log, workers = DEFAULT_WORKERS } = options
+  // ClusterView needs `enqueue` before the controller exists, so the real function is set below. No change is lost
+  // meanwhile, because the informers have not started yet.
   const sink: { enqueue: Enqueue['enqueue'] } = { enqueue: () => undefined }
   const cluster = new ClusterView({
     nodes: informers.nodes,
@@ -57,9 +60,9 @@ export function createRoomController(options: RoomControllerOptions): Controller
     deviceClasses: informers.deviceClasses,
     runtimeClasses: informers.runtimeClasses,
     gpu: config.gpu,
-    onGpus: (view) => gpusChanged(informers, view, sink),
-    onNode: (node) => nodeChanged(informers, node, sink),
-    onQueue: (resource, view) => queueChanged(view, resource, sink),
+    onGpus: (view) => onGpusChanged(informers, view, sink),
+    onNode: (node) => onNodeChanged(informers, node, sink),
+    onQueue: (resource, view) => onQueueChanged(view, resource, sink),
   })
   const placements = new RelayPlacements(informers.rooms)
   const observer = new Observer({ client, informers, watcher, cluster, placements, config, clock })
@@ -72,70 +75,71 @@ export function createRoomController(options: RoomControllerOptions): Controller
   })
   const controller = createController({ name: 'room', reconcile: rooms.reconcile, metrics, log, workers, clock })
   sink.enqueue = (key, more) => controller.enqueue(key, more)
-  watch(controller, informers, watcher)
+  watchDependencies(controller, informers, watcher)
   informers.pods.onChange((before, now) => {
     const freed = freedResource(before, now)
     if (freed === undefined) return
-    // Rooms in the queues of other vendors may take it.
+    // A room that waits for another vendor's GPU may also be able to use the freed one.
     for (const resource of [...cluster.gpus.resources, ...cluster.gpus.deviceClasses]) {
-      if (resource !== freed) queueChanged(cluster, resource, sink)
+      if (resource !== freed) onQueueChanged(cluster, resource, sink)
     }
   })
   sendAccessUpdates({ rooms: informers.rooms, watcher, log })
   return controller
 }
 
-function watch(controller: Controller, informers: RoomInformers, watcher: RoomsAtRelays): void {
+/** Enqueues a room whenever the room, one of its children or something that it waits for changes. */
+function watchDependencies(controller: Controller, informers: RoomInformers, watcher: RoomsAtRelays): void {
   controller.watch(informers.rooms)
-  const ofRoom = (child: KubeObject): ObjectKey[] => {
+  const roomKeysOf = (child: KubeObject): ObjectKey[] => {
     const room = roomOf(child)
     return room === undefined ? [] : [room]
   }
-  const enqueueLacking = (...reasons: string[]): void => {
+  const enqueueWaitingFor = (...reasons: string[]): void => {
     for (const reason of reasons) {
       for (const room of informers.rooms.byIndex(INDEX.lacks, `PodScheduled/${reason}`)) controller.enqueue(keyOf(room))
     }
   }
-  controller.watch(informers.pods, ofRoom)
-  controller.watch(informers.claims, ofRoom)
-  controller.watch(informers.networkPolicies, ofRoom)
+  controller.watch(informers.pods, roomKeysOf)
+  controller.watch(informers.claims, roomKeysOf)
+  controller.watch(informers.networkPolicies, roomKeysOf)
   informers.pods.onChange((before, now) => {
-    // A claim that one pod holds is free for another room when that pod is gone.
+    // A deleted pod releases its volume claims, so rooms that wait for one of them may start now.
     if (before === undefined || now !== undefined) return
-    enqueueLacking('SaveVolumeInUse', 'HomeInUse', 'OldRunnerOnLostNode')
+    enqueueWaitingFor('SaveVolumeInUse', 'HomeInUse', 'OldRunnerOnLostNode')
   })
   informers.claims.onChange((before, now) => {
-    if (before === undefined) enqueueLacking('WaitingForRestore')
-    // The claim of a home names no room, so its rooms are found by what they wait for and by their pods.
+    if (before === undefined) enqueueWaitingFor('WaitingForRestore')
+    // A home's claim names no room. When it is deleted, find its rooms by their wait reason and through their pods.
     if (before === undefined || now !== undefined) return
-    enqueueLacking('SaveVolumeTerminating')
-    for (const key of informers.pods.byIndex(INDEX.claim, keyText(keyOf(before))).flatMap(ofRoom))
+    enqueueWaitingFor('SaveVolumeTerminating')
+    for (const key of informers.pods.byIndex(INDEX.claim, keyText(keyOf(before))).flatMap(roomKeysOf))
       controller.enqueue(key)
   })
   informers.rooms.onChange((before, now) => {
-    // A room that leaves makes place for another one.
+    // A room that leaves a relay pod frees capacity for the rooms that found the relay full.
     const left = relayPlace(before?.status)
     if (left === undefined || left === relayPlace(now?.status)) return
     for (const room of informers.rooms.byIndex(INDEX.lacks, 'RelayAssigned/RelayFull')) {
-      controller.enqueue(keyOf(room), { priority: BACKGROUND })
+      controller.enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
     }
   })
   informers.relays.onChange((before, now) => {
-    if (relayText(before) === relayText(now)) return
+    if (relayFingerprint(before) === relayFingerprint(now)) return
     const relay = now ?? before
     if (relay === undefined) return
     const bound = `${relay.metadata.namespace ?? ''}/${relay.metadata.name}`
     for (const room of informers.rooms.byIndex(INDEX.relay, bound)) controller.enqueue(keyOf(room))
     // A sleeping room whose relay is gone gets its links from another one of its namespace.
     for (const room of informers.rooms.byIndex(INDEX.relay, `${relay.metadata.namespace ?? ''}/`)) {
-      controller.enqueue(keyOf(room), { priority: BACKGROUND })
+      controller.enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
     }
     for (const room of informers.rooms.byIndex(INDEX.lacks, 'RelayAssigned')) controller.enqueue(keyOf(room))
   })
   informers.relays.onChange((before, now) => {
     const [was, is] = [before, now].map((relay) => relay?.metadata.annotations?.[INVENTORY_ANNOTATION])
-    if (was !== is) enqueueLacking('WaitingForRestore')
-    if (before === undefined && now !== undefined) relayAdded(informers, now, controller)
+    if (was !== is) enqueueWaitingFor('WaitingForRestore')
+    if (before === undefined && now !== undefined) onRelayAdded(informers, now, controller)
   })
   watcher.onChange((relayRoom) => {
     const key = roomKeyOf(relayRoom)
@@ -143,8 +147,11 @@ function watch(controller: Controller, informers: RoomInformers, watcher: RoomsA
   })
 }
 
-/** What of a relay concerns its rooms; how many it carries, and whom it hears from, does not. */
-function relayText(relay: RelayView | undefined): string {
+/**
+ * Serializes the fields of a relay that affect its rooms. The counts of rooms, viewers and peers are left out, so that
+ * a change in them reconciles no room.
+ */
+function relayFingerprint(relay: RelayView | undefined): string {
   if (relay === undefined) return ''
   const { metadata, spec, status } = relay
   const pods = (status?.pods ?? []).map((pod) => ({ ...pod, rooms: 0, viewers: 0, peers: 0 }))
@@ -154,38 +161,41 @@ function relayText(relay: RelayView | undefined): string {
 
 type Sink = Pick<Enqueue, 'enqueue'>
 
-/** Rooms that now have a choice of relays record theirs for a restore. */
-function relayAdded({ rooms, relays }: RoomInformers, { metadata, spec }: RelayView, sink: Sink): void {
+/**
+ * Enqueues every room that may use a new relay. A room with several possible relays records in an annotation which one
+ * it uses, so that a restore binds it to the same one.
+ */
+function onRelayAdded({ rooms, relays }: RoomInformers, { metadata, spec }: RelayView, sink: Sink): void {
   if (!relays.hasSynced) return
   for (const room of rooms.list()) {
     const isAllowed = spec.allowedNamespaces === 'all' || room.metadata.namespace === metadata.namespace
-    if (isAllowed) sink.enqueue(keyOf(room), { priority: BACKGROUND })
+    if (isAllowed) sink.enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
   }
 }
 
-function gpusChanged({ rooms, pods }: RoomInformers, cluster: ClusterView, { enqueue }: Sink): void {
+function onGpusChanged({ rooms, pods }: RoomInformers, cluster: ClusterView, { enqueue }: Sink): void {
   for (const reason of ['NoGPUNode', 'WaitingForGPU']) {
     for (const room of rooms.byIndex(INDEX.lacks, `PodScheduled/${reason}`))
-      enqueue(keyOf(room), { priority: BACKGROUND })
+      enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
   }
   for (const resource of cluster.gpus.resources) {
     for (const pod of pods.byIndex(INDEX.waitsFor, resource)) {
       const room = roomOf(pod)
-      if (room !== undefined) enqueue(room, { priority: BACKGROUND })
+      if (room !== undefined) enqueue(room, { priority: BACKGROUND_PRIORITY })
     }
   }
 }
 
-function nodeChanged({ pods }: RoomInformers, node: string, { enqueue }: Sink): void {
+function onNodeChanged({ pods }: RoomInformers, node: string, { enqueue }: Sink): void {
   for (const pod of pods.byIndex(INDEX.node, node)) {
     const room = roomOf(pod)
     if (room !== undefined) enqueue(room)
   }
 }
 
-function queueChanged(cluster: ClusterView, resource: string, { enqueue }: Sink): void {
+function onQueueChanged(cluster: ClusterView, resource: string, { enqueue }: Sink): void {
   for (const pod of cluster.waiting(resource, NOTIFIED_ROOMS)) {
     const room = roomOf(pod)
-    if (room !== undefined) enqueue(room, { priority: BACKGROUND, afterMs: QUEUE_MS })
+    if (room !== undefined) enqueue(room, { priority: BACKGROUND_PRIORITY, afterMs: QUEUE_DEBOUNCE_MS })
   }
 }

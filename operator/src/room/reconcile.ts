@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Carries out what was decided about a room, in an order that survives a crash at every step: the status first (it holds
-// the epoch and why a pod goes), then what goes, then what is made, the pod last. Whatever is cut off is found missing by
-// the next reconcile, and the pod's fixed name makes a second one impossible.
+// Reconciles one room: observes it, gets a plan from decide/decide.ts, and carries that plan out.
+// The order of the writes survives a crash at any step. The status comes first, because it records the epoch (the
+// number of the runner pod) and why a pod is deleted. Deletions follow, then creations, and the pod comes last. The
+// next reconcile makes up for any missed step, and the pod's fixed name rules out a second pod.
 
 import { earliest } from '@nestri/room'
 import type { Clock } from '@nestri/runtime'
@@ -59,41 +60,51 @@ export interface RoomReconcilerOptions {
   observer: Observer
   placements: RelayPlacements
   clock: Clock
-  /** Namespaces that this operator is responsible for; empty = all. */
+  /** The namespaces that this operator is responsible for. Empty means all. */
   watchNamespaces: readonly string[]
 }
 
-/** What is remembered of a room while this process lives. Nothing of it is needed after a restart. */
-interface Remembered {
-  /** Its time is a monotonic one. */
+/** State of a room that is kept in memory between reconciles. Losing it in a restart does no harm. */
+interface RoomMemory {
+  /** Why the room's pod or another child could not be created. Here, its `retryAtMs` is on the monotonic clock. */
   refusal: PodRefusal | undefined
-  /** When the status was written last, monotonic ms. */
+  /** When the status was last written, in monotonic ms. */
   lastWriteMs: number
   /** When a token is due for renewal, in Unix ms. */
   renewAtMs?: number | undefined
   /** When the children of a restored room are read again, in Unix ms. */
   restoreCheckMs?: number | undefined
-  /** Since when a player waits for an evicted game, in Unix ms. */
+  /** When a player came back to a game that was evicted while paused, in Unix ms. */
   returnedAtMs?: number | undefined
 }
 
-/** A day: longer waits are cut, so that timers never overflow. */
-const LONGEST_WAIT_MS = 24 * 3_600_000
-/** A hidden page that connects again has a seat before it can say that it is hidden. */
-const RETURN_MS = 1_000
+/** The longest delay of a requeue. A much longer one would overflow Node's timers. */
+const MAX_REQUEUE_MS = 24 * 3_600_000
+/** The shortest delay of a requeue, so that a deadline in the past cannot cause a busy loop. */
+const MIN_REQUEUE_MS = 10
+/** Added to each requeue, so that the deadline has certainly passed when the room is reconciled again. */
+const REQUEUE_MARGIN_MS = 20
+/** The API server refuses an event whose note is longer than 1 KiB. */
+const MAX_NOTE_CHARS = 1_000
+/**
+ * How long a player must be back before an evicted game restarts. A hidden page that reconnects takes its seat before
+ * it reports that it is hidden, and must not restart the game.
+ */
+const MIN_RETURN_MS = 1_000
 
+/** Reconciles NestriRooms. One instance serves all rooms. */
 export class RoomReconciler {
   readonly #options: RoomReconcilerOptions
   readonly #access: RoomAccess
   readonly #orphans: Orphans
   readonly #waitStatusSender: WaitStatusSender
-  readonly #pods: Expectations<Pod>
-  readonly #rooms: Expectations<Room>
+  readonly #podWrites: Expectations<Pod>
+  readonly #roomWrites: Expectations<Room>
   readonly #saves: Saves
   readonly #policies: ChildStore
   readonly #verdicts: GpuVerdicts
-  /** By uid of the room. */
-  readonly #remembered = new Map<string, Remembered>()
+  /** Keyed by the room's UID. */
+  readonly #memories = new Map<string, RoomMemory>()
 
   constructor(options: RoomReconcilerOptions) {
     const { client, watcher, signers, clock, informers } = options
@@ -101,8 +112,8 @@ export class RoomReconciler {
     this.#access = new RoomAccess({ client, signers, clock })
     this.#orphans = new Orphans(watcher)
     this.#waitStatusSender = new WaitStatusSender(options)
-    this.#pods = new Expectations(informers.pods, clock)
-    this.#rooms = new Expectations(informers.rooms, clock)
+    this.#podWrites = new Expectations(informers.pods, clock)
+    this.#roomWrites = new Expectations(informers.rooms, clock)
     this.#saves = new Saves(options)
     this.#policies = new ChildStore(client, [informers.networkPolicies], clock)
     this.#verdicts = new GpuVerdicts(clock)
@@ -110,117 +121,120 @@ export class RoomReconciler {
     informers.rooms.onChange((before, now) => {
       const uid = before?.metadata.uid ?? ''
       if (before === undefined || now?.metadata.uid === uid) return
-      this.#remembered.delete(uid)
+      this.#memories.delete(uid)
       this.#access.forget(uid)
       options.observer.forget(uid)
     })
   }
 
-  /** Brings one room in line. */
+  /** Moves one room towards its spec, and returns when to reconcile it again, if at all. */
   readonly reconcile: Reconcile = async (key, context) => {
     const { informers } = this.#options
     const room = informers.rooms.get(key)
     if (room === undefined) return await this.#closeOrphan(key, context)
     const podKey = { namespace: key.namespace, name: childNames.pod(key.name) }
-    // The cache is behind a write of ours: the change that is on its way comes back here.
-    if (this.#rooms.pending(key) || this.#pods.pending(podKey)) return undefined
-    const remembered = this.#remember(room)
-    const { plan, waiting } = await this.#decide(room, remembered, context)
+    // The cache does not show our last write yet. When it does, that change triggers another reconcile.
+    if (this.#roomWrites.pending(key) || this.#podWrites.pending(podKey)) return undefined
+    const memory = this.#memoryOf(room)
+    const { plan, waiting } = await this.#decide(room, memory, context)
     const result = await this.#carryOut(room, plan, context)
     if (result !== 'refused')
-      return sooner(result, await this.#waitStatusSender.send(room, plan.status, waiting, context))
-    // What the API server said is told at once.
-    const again = await this.#decide(room, remembered, context)
-    await this.#writeStatus(room, again.plan, context)
-    return sooner(
-      this.#sleep(again.plan),
-      await this.#waitStatusSender.send(room, again.plan.status, again.waiting, context),
+      return earlierRequeue(result, await this.#waitStatusSender.send(room, plan.status, waiting, context))
+    // The pod or another child was refused. Decide again, so that the status shows the refusal now.
+    const afterRefusal = await this.#decide(room, memory, context)
+    await this.#writeStatus(room, afterRefusal.plan, context)
+    return earlierRequeue(
+      this.#requeueAt(afterRefusal.plan),
+      await this.#waitStatusSender.send(room, afterRefusal.plan.status, afterRefusal.waiting, context),
     )
   }
 
   async #decide(
     room: Room,
-    remembered: Remembered,
+    memory: RoomMemory,
     { signal }: ReconcileContext,
   ): Promise<{ plan: Plan; waiting: readonly Waiting[] }> {
     const { observer, placements, clock, watcher } = this.#options
-    const { refusal } = remembered
+    const { refusal } = memory
     const leftMs = (refusal?.retryAtMs ?? 0) - clock.monotonicMs()
     const pendingRefusal = refusal && { ...refusal, retryAtMs: clock.unixMs() + leftMs }
     const observed = await observer.observe(room, pendingRefusal, signal)
     const { name, namespace = '' } = room.metadata
     const waiting = waitingFor(observed, watcher.locations(relayRoomName({ namespace, name })))
     const returned = returnedAt(room, waiting)
-    remembered.returnedAtMs = returned && (remembered.returnedAtMs ?? observed.nowMs)
-    const hasStayed = observed.nowMs - (remembered.returnedAtMs ?? Infinity) >= RETURN_MS
+    memory.returnedAtMs = returned && (memory.returnedAtMs ?? observed.nowMs)
+    const hasStayed = observed.nowMs - (memory.returnedAtMs ?? Infinity) >= MIN_RETURN_MS
     const plan = decide(observed, hasStayed ? returned : wokenAt(room, waiting))
-    if (returned !== undefined && !hasStayed) plan.wakeAtMs = earliest(plan.wakeAtMs, observed.nowMs + RETURN_MS)
-    // At once: another room is decided on with the next tick.
+    if (returned !== undefined && !hasStayed) plan.wakeAtMs = earliest(plan.wakeAtMs, observed.nowMs + MIN_RETURN_MS)
+    // Reserve the relay pod, the home and the GPU before any await, so that no other room is given the same ones.
     placements.give(room, plan.status)
     observer.homes.decided(room, plan)
     observer.gpus.reserve(room, plan.nextGpu)
     return { plan, waiting }
   }
 
-  #remember(room: Room): Remembered {
+  #memoryOf(room: Room): RoomMemory {
     const uid = room.metadata.uid ?? ''
-    let remembered = this.#remembered.get(uid)
-    if (remembered === undefined) {
-      remembered = { refusal: undefined, lastWriteMs: Number.NEGATIVE_INFINITY }
-      this.#remembered.set(uid, remembered)
+    let memory = this.#memories.get(uid)
+    if (memory === undefined) {
+      memory = { refusal: undefined, lastWriteMs: Number.NEGATIVE_INFINITY }
+      this.#memories.set(uid, memory)
     }
-    return remembered
+    return memory
   }
 
+  /** Cleans up after a room that no longer exists: deletes its pod if necessary, and closes the room at the relays. */
   async #closeOrphan(key: ObjectKey, context: ReconcileContext): Promise<ReconcileResult> {
     const { client, informers, observer, watchNamespaces } = this.#options
     const watched = watchNamespaces.length === 0 || watchNamespaces.includes(key.namespace)
     if (!informers.rooms.hasSynced || !watched) return undefined
     const plan = planOfOrphanPod(observer.observeOrphan(key))
     if (plan.deletePod !== undefined) await this.#deletePod(key, plan.deletePod, client, context)
-    return sooner(this.#sleep(plan), await this.#orphans.close(relayRoomName(key), context))
+    return earlierRequeue(this.#requeueAt(plan), await this.#orphans.close(relayRoomName(key), context))
   }
 
   async #carryOut(room: Room, plan: Plan, context: ReconcileContext): Promise<ReconcileResult | 'refused'> {
     const { client } = this.#options
-    // Before the status: whoever sees the new observedGeneration may delete the room.
+    // Detach the volume from the room before the status is written. A client that sees the new observedGeneration may
+    // delete the room at once, which would otherwise delete the volume too.
     if (plan.retain !== undefined) await this.#saves.retain(room, plan.retain, context.signal)
     const change = { type: ROOMS, object: room, annotations: plan.annotations ?? {} }
     const annotated = await writeAnnotations(this.#options, change, context.signal)
     if (annotated === 'stale') return undefined
-    if (annotated !== room) this.#rooms.wrote(annotated)
+    if (annotated !== room) this.#roomWrites.wrote(annotated)
     const written = await this.#writeStatus(room, plan, context)
     if (written === 'gone') return undefined
     for (const event of plan.events) this.#options.recorder.record(room, event)
     if (plan.deletePod !== undefined) await this.#deletePod(keyOf(room), plan.deletePod, client, context)
     if (plan.patchPod !== undefined) await this.#patchPod(keyOf(room), plan.patchPod, context)
     if (plan.discardClaim !== undefined) await this.#saves.discard(room, plan.discardClaim, context.signal)
-    const made = await this.#make(room, plan, context)
+    const made = await this.#createChildren(room, plan, context)
     if (made !== 'done') return made === 'refused' ? 'refused' : undefined
-    const { renewAtMs, restoreCheckMs } = this.#remember(room)
-    return this.#sleep(plan, earliest(typeof written === 'number' ? written : undefined, renewAtMs, restoreCheckMs))
+    const { renewAtMs, restoreCheckMs } = this.#memoryOf(room)
+    return this.#requeueAt(plan, earliest(typeof written === 'number' ? written : undefined, renewAtMs, restoreCheckMs))
   }
 
   /**
-   * Writes the status where it says something new.
-   * @returns when a soft change may be written, in Unix ms
+   * Writes the status if it has changed. A soft change, which affects only the counts of viewers or the queue, is
+   * written at most once in `softWriteMs`.
+   * @returns 'gone' if the room no longer exists, or the Unix ms at which a postponed soft change may be written
    */
   async #writeStatus(room: Room, { status }: Plan, { signal }: ReconcileContext): Promise<'gone' | undefined | number> {
     const { client, clock, config } = this.#options
     const change = changeOf(room.status, status)
-    const remembered = this.#remember(room)
-    const waitMs = remembered.lastWriteMs + config.softWriteMs - clock.monotonicMs()
+    const memory = this.#memoryOf(room)
+    const waitMs = memory.lastWriteMs + config.softWriteMs - clock.monotonicMs()
     if (change === 'none') return undefined
     if (change === 'soft' && waitMs > 0) return clock.unixMs() + waitMs
     try {
       const { name, namespace = '', uid } = room.metadata
       const metadata = { name, namespace, ...(uid === undefined ? {} : { uid }) }
       const object = { apiVersion: room.apiVersion, kind: room.kind, metadata, status }
-      this.#rooms.wrote(await client.applyStatus(ROOMS, object as Applied & { status: RoomStatus }, signal))
-      remembered.lastWriteMs = clock.monotonicMs()
+      this.#roomWrites.wrote(await client.applyStatus(ROOMS, object as Applied & { status: RoomStatus }, signal))
+      memory.lastWriteMs = clock.monotonicMs()
       return undefined
     } catch (error) {
-      // Deleted, or deleted and made again: the cache will say so.
+      // The room was deleted, and perhaps created again. The cache's update triggers the next reconcile.
       if (isNotFound(error) || isConflict(error)) return 'gone'
       throw error
     }
@@ -237,9 +251,9 @@ export class RoomReconciler {
     try {
       const grace = gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }
       await client.delete(resources.pods, key, { uid, signal, ...grace })
-      if (pod !== undefined) this.#pods.deleted(pod)
+      if (pod !== undefined) this.#podWrites.deleted(pod)
     } catch (error) {
-      // Another pod has the name by now; the cache will show it.
+      // A conflict means that a newer pod has this name. The cache's update triggers the next reconcile.
       if (!isConflict(error)) throw error
     }
   }
@@ -247,61 +261,70 @@ export class RoomReconciler {
   async #patchPod({ namespace, name }: ObjectKey, patch: PodPatch, { signal }: ReconcileContext): Promise<void> {
     const key = { namespace, name: childNames.pod(name) }
     try {
-      this.#pods.wrote(await this.#options.client.mergePatch(resources.pods, key, patch, signal))
+      this.#podWrites.wrote(await this.#options.client.mergePatch(resources.pods, key, patch, signal))
     } catch (error) {
-      // The pod has changed; the cache will show it.
+      // The pod has changed or is gone. The cache's update triggers the next reconcile.
       if (isConflict(error) || isNotFound(error)) return
-      // A pod that a policy does not let the operator stop is deleted a little later.
+      // An admission policy may refuse the patch that stops the containers. A later reconcile then deletes the pod.
       if (patch.spec === undefined || refusalOf(error, 0) === undefined) throw error
     }
   }
 
-  /** Makes what is missing. A refusal is remembered and told; a room that is going gets nothing more. */
-  async #make(room: Room, plan: Plan, context: ReconcileContext): Promise<'done' | 'refused' | 'gone'> {
+  /**
+   * Creates the room's missing children, the pod last.
+   * @returns 'refused' if a child was refused, with the reason kept for the status; 'gone' if the room or its namespace
+   * is being deleted
+   */
+  async #createChildren(room: Room, plan: Plan, context: ReconcileContext): Promise<'done' | 'refused' | 'gone'> {
     const { clock, config, informers } = this.#options
-    const remembered = this.#remember(room)
+    const memory = this.#memoryOf(room)
     try {
       const key = { namespace: room.metadata.namespace ?? '', name: childNames.pod(room.metadata.name) }
       const pod = informers.pods.get(key)
       await this.#checkRestored(room, plan, context)
-      const tasks = [this.#keepPolicy(room, plan, context), this.#keepTokens(room, plan, pod, context)]
+      const tasks = [this.#ensurePolicy(room, plan, context), this.#ensureTokens(room, plan, pod, context)]
       if (plan.saves) tasks.push(this.#saves.ensure(room, context.signal))
       await inParallel(...tasks)
       if (plan.create !== undefined) await this.#createPod(room, plan, plan.create, context)
-      if (plan.create !== undefined || pod !== undefined) remembered.refusal = undefined
+      if (plan.create !== undefined || pod !== undefined) memory.refusal = undefined
       return 'done'
     } catch (error) {
       const refusal = refusalOf(error, clock.monotonicMs() + config.refusedRetryMs)
       if (refusal === undefined) throw error
       if (refusal === 'gone') return 'gone'
-      remembered.refusal = refusal
+      memory.refusal = refusal
       return 'refused'
     }
   }
 
+  /** For a while after a restore from a backup, periodically makes the room the owner of its restored children. */
   async #checkRestored(room: Room, { access }: Plan, { signal }: ReconcileContext): Promise<void> {
     const { client, clock, informers } = this.#options
-    const remembered = this.#remember(room)
-    if (clock.unixMs() < (remembered.restoreCheckMs ?? 0)) return
-    remembered.restoreCheckMs = nextRestoreCheckMs([room, access && informers.relays.get(access.relay)], clock.unixMs())
-    if (remembered.restoreCheckMs === undefined) return
+    const memory = this.#memoryOf(room)
+    if (clock.unixMs() < (memory.restoreCheckMs ?? 0)) return
+    memory.restoreCheckMs = nextRestoreCheckMs([room, access && informers.relays.get(access.relay)], clock.unixMs())
+    if (memory.restoreCheckMs === undefined) return
     this.#access.invalidate(room.metadata.uid ?? '')
     await adoptChildren(client, room, signal)
   }
 
-  async #keepTokens(room: Room, { access }: Plan, pod: Pod | undefined, { signal }: ReconcileContext): Promise<void> {
-    this.#remember(room).renewAtMs = access && (await this.#access.ensure(room, access, pod, signal))
+  async #ensureTokens(room: Room, { access }: Plan, pod: Pod | undefined, { signal }: ReconcileContext): Promise<void> {
+    this.#memoryOf(room).renewAtMs = access && (await this.#access.ensure(room, access, pod, signal))
   }
 
-  /** No game starts without the policy that it should have. */
-  async #keepPolicy(room: Room, { networkPolicy, create }: Plan, { signal }: ReconcileContext): Promise<void> {
+  /**
+   * Applies or removes the room's NetworkPolicy. If the policy is refused, a new pod is not created, and a pod that
+   * already runs only gets a warning event.
+   */
+  async #ensurePolicy(room: Room, { networkPolicy, create }: Plan, { signal }: ReconcileContext): Promise<void> {
     const { config, recorder } = this.#options
     const key = { namespace: room.metadata.namespace ?? '', name: childNames.networkPolicy(room.metadata.name) }
     if (networkOf(room.spec, config) === 'host') return await this.#policies.remove(room, 'NetworkPolicy', key, signal)
     const refused = networkPolicy && (await this.#policies.apply(room, networkPolicy, signal))
     if (refused === undefined) return
-    const note = `NetworkPolicy ${key.name}: ${refused.detail}`.slice(0, 1000)
-    // The garbage collector takes it in a moment, so that this is tried again sooner than a refusal.
+    const note = `NetworkPolicy ${key.name}: ${refused.detail}`.slice(0, MAX_NOTE_CHARS)
+    // A policy of an earlier room with this name is in the way, and the garbage collector will soon delete it. A plain
+    // error is retried sooner than a refusal.
     if (refused.leaving) throw new Error(note)
     if (create !== undefined) throw new ObstacleError(note)
     recorder.record(room, { type: 'Warning', reason: 'NetworkPolicyRefused', action: 'Reconcile', note })
@@ -329,32 +352,33 @@ export class RoomReconciler {
     const gpuTrial = scope === undefined ? undefined : this.#verdicts.forPod(namespace, scope)
     const learned = observer.deviceGroups.forPod({ ...pod, room })
     try {
-      // Created, not applied: a pod that is there already must stay as it is.
+      // Use create instead of apply, because an existing pod must not be modified.
       const rendered = renderPod({ ...pod, room, access, config, gpuTrial, learned })
       const created = await client.create<Pod>(resources.pods, rendered, signal)
       observer.deviceGroups.created({ ...pod, room }, learned, created)
-      this.#pods.wrote(created)
+      this.#podWrites.wrote(created)
     } catch (error) {
       if (!isAlreadyExists(error)) throw error
       const found = await client.get(resources.pods, { namespace, name: childNames.pod(name) }, signal)
       if (found === undefined) throw error
       if (found.metadata.annotations?.[ANNOTATIONS.epoch] === undefined) throw foreign('pod', found)
-      // No cache shows it ever again.
+      // The pod cache selects by this label, so it would never show a pod that has lost it.
       if (!isManaged(found)) throw foreign('pod', found, `has lost its label ${MANAGED_BY_SELECTOR}`)
-      this.#pods.wrote(found)
+      this.#podWrites.wrote(found)
     }
   }
 
-  #sleep({ wakeAtMs }: Pick<Plan, 'wakeAtMs'>, softAtMs?: number): ReconcileResult {
-    const atMs = Math.min(wakeAtMs ?? Number.POSITIVE_INFINITY, softAtMs ?? Number.POSITIVE_INFINITY)
+  /** Requests the next reconcile at the earlier of two times, in Unix ms. Without either, it requests none. */
+  #requeueAt({ wakeAtMs }: Pick<Plan, 'wakeAtMs'>, otherAtMs?: number): ReconcileResult {
+    const atMs = Math.min(wakeAtMs ?? Number.POSITIVE_INFINITY, otherAtMs ?? Number.POSITIVE_INFINITY)
     if (atMs === Number.POSITIVE_INFINITY) return undefined
-    // Times in objects have whole seconds: a little later is on the safe side of every comparison.
-    return { requeueAfterMs: Math.min(LONGEST_WAIT_MS, Math.max(10, atMs - this.#options.clock.unixMs() + 20)) }
+    const delayMs = atMs - this.#options.clock.unixMs() + REQUEUE_MARGIN_MS
+    return { requeueAfterMs: Math.min(MAX_REQUEUE_MS, Math.max(MIN_REQUEUE_MS, delayMs)) }
   }
 }
 
-/** Which of two comes first. */
-function sooner(one: ReconcileResult, other: ReconcileResult): ReconcileResult {
+/** Returns the result that requeues the room sooner. */
+function earlierRequeue(one: ReconcileResult, other: ReconcileResult): ReconcileResult {
   if (one === undefined || other === undefined) return one ?? other
   return one.requeueAfterMs <= other.requeueAfterMs ? one : other
 }

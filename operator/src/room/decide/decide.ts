@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a room needs now, stage by stage. The same observation gives the same plan, and a plan that was carried out in part
-// leads to the rest of it. Pure.
+// Decides what a room needs now. The functions are pure, so the same observation always gives the same plan. If a plan
+// was carried out only in part, the next observation gives a plan for the rest.
 
 import type { Observed, RelayView } from '../state/observed.ts'
 import { accepted, conditionsOf, suspendedConditions } from './conditions.ts'
@@ -19,23 +19,25 @@ import { statusOf, suspendedStatus } from './status.ts'
 import { streamOf } from './stream.ts'
 
 /**
- * Decides.
- * @param wokenAt the relay at which a player waits who wakes the room
+ * Returns the status that the room should have, and what to create and delete for it.
+ * @param wokenAt the relay at which a player has asked to wake the sleeping room, if any
  */
 export function decide(observed: Observed, wokenAt?: RelayView): Plan {
   const { room } = observed
   if (room.metadata.deletionTimestamp !== undefined) return planOfDeleted(observed)
+  // A restored room waits for the relay that signed its links, because no other relay would accept them.
   const usable = awaitedRelay(observed) === undefined ? observed : { ...observed, relays: [] }
   const plan = withSigner(usable, decideSession(usable, wokenAt))
   const deletePod = plan.deletePod ?? removalOfRestored(observed.pod) ?? removalOfBackupReader(observed)
   return { ...plan, deletePod, annotations: annotationsOf(observed, plan.status) }
 }
 
+/** Decides in stages, each of which uses the earlier ones: relay, runner, stream, lifecycle, placement and status. */
 function decideSession(observed: Observed, wokenAt: RelayView | undefined): Plan {
   const desired = wanted(observed.room, wokenAt !== undefined)
   if (desired.kind === 'failed') return planOfFailed(observed)
   if (desired.kind === 'suspended') return suspend(observed, desired.why, storedRunner(observed.room))
-  // The player's link is good at that relay alone.
+  // A woken room must start at the relay where its player waits, because the player's link is valid only there.
   const relay = relayPodFor(
     wokenAt === undefined ? observed : { ...observed, relays: [wokenAt] },
     desired.session.epoch,
@@ -48,9 +50,9 @@ function decideSession(observed: Observed, wokenAt: RelayView | undefined): Plan
   if (lifecycle.kind === 'suspended') {
     return suspend(observed, lifecycle.why, { ...runner, timestamps: stream.timestamps })
   }
-  const spec = accepted(observed)
-  const placement = placementOf(observed, { isAccepted: spec.status === 'True', relay, runner, lifecycle })
-  const situation = { accepted: spec, relay, runner, placement, stream, lifecycle }
+  const acceptedCondition = accepted(observed)
+  const placement = placementOf(observed, { isAccepted: acceptedCondition.status === 'True', relay, runner, lifecycle })
+  const situation = { accepted: acceptedCondition, relay, runner, placement, stream, lifecycle }
   const conditions = conditionsOf(observed, situation)
   return planOf(observed, situation, statusOf(observed, situation, conditions))
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is to be done for a room now: what is written, what goes, what is made. Pure.
+// Builds the plan for a room: the status to write, and the objects to delete and to create. The functions are pure;
+// ../reconcile.ts carries the plan out.
 
 import { earliest } from '@nestri/room'
 import type { Annotations } from '../../api/annotations.ts'
@@ -36,66 +37,73 @@ import { failedStatus } from './status.ts'
 import { claimToReplace } from './storage-class.ts'
 import { homeNodesOf } from './volume-nodes.ts'
 
-/** What to do, in this order: keep the volume, the annotations, the status, the delete, then what is made, the pod last. */
+/** The API server refuses an event whose note is longer than 1 KiB. */
+const MAX_NOTE_CHARS = 1_000
+
+/**
+ * The writes of one reconcile. Their order is: retain the volume, write the annotations and the status, delete, and
+ * create. The pod is created last.
+ */
 export interface Plan {
-  /** The claim that must no longer belong to the room. */
+  /** A claim to detach from the room, so that it survives the room's deletion. */
   retain: PersistentVolumeClaim | undefined
-  /** What a backup needs of the status; missing = they stay as they are. */
+  /** The parts of the status that a backup must keep, as annotations. If missing, the annotations stay as they are. */
   annotations?: Annotations
   /** The status that the room should have. */
   status: RoomStatus
   deletePod: PodRemoval | undefined
-  /** Changes whether drains may evict the running pod, or stops the other containers of one whose runner has ended. */
+  /** Changes whether a node drain may evict the pod, or stops the pod's other containers after its runner has ended. */
   patchPod?: PodPatch | undefined
-  /** Tokens that have to be there; undefined = none. */
+  /** The relay tokens that must exist. Undefined if the room needs none. */
   access: Access | undefined
-  /** The empty claim that has to go, because its storage class was corrected. */
+  /** An empty claim to delete, because the room's storage class was corrected. */
   discardClaim?: PersistentVolumeClaim | undefined
-  /** The claim for saved games has to be made, or made larger. */
+  /** Whether the claim for saved games must be created or expanded. */
   saves: boolean
-  /** The NetworkPolicy that has to be there; undefined = it stays as it is. */
+  /** The NetworkPolicy to apply. If undefined, an existing one stays as it is. */
   networkPolicy: Applied | undefined
-  /** The pod has to be made. */
+  /** The runner pod to create, if any. */
   create: NewPod | undefined
-  /** The GPU of the room's next pod, on which other rooms must not count. */
+  /** The GPU to reserve for the room's next pod, so that other rooms do not count it as free. */
   nextGpu?: Gpu | undefined
   events: RecordedEvent[]
-  /** When to look again although nothing changed, in Unix ms. */
+  /** When to reconcile the room again even if nothing changes, in Unix ms. */
   wakeAtMs: number | undefined
 }
 
+/** The decisions from which children/pod.ts renders a runner pod. */
 export interface NewPod {
   epoch: number
   relayURL: string
-  /** Leads to any pod of the relay, for when the one of `relayURL` is gone; empty for a relay outside the cluster. */
+  /** A URL of any pod of the relay, used if the pod at `relayURL` is gone. Empty for a relay outside the cluster. */
   relayFallback: string
   relayNode: string | undefined
   homeNodes?: HomeNodes
   gpu: Exclude<GpuChoice, { kind: 'missing' }>
-  /** Only if the operator learns the groups of render nodes. */
+  /** Set only if the operator finds out by itself which group owns the GPU's render device on each node. */
   gpuNodes?: GpuNodes
   token: { secret: string; key: string } | undefined
   inputDevice: boolean
-  /** Whether it runs in a user namespace of its own. */
+  /** Whether the pod runs in its own user namespace. */
   userNamespace: boolean
 }
 
-/** For a room that is being deleted: the garbage collector ends what belongs to it, and nothing is made any more. */
+/** Plans for a room that is being deleted. It creates nothing, and the garbage collector deletes the children. */
 export function planOfDeleted(observed: Observed): Plan {
   return basePlan(observed, { ...observed.room.status, phase: 'Terminating' })
 }
 
-/** For a room that failed earlier: it keeps what it says. Only what it holds is given back, should that have been missed. */
+/** Plans for a room that has already failed. The failure stays in its status, and a pod that still runs is stopped. */
 export function planOfFailed(observed: Observed): Plan {
   return { ...basePlan(observed, failedStatus(observed)), ...releaseOfHeldPod(observed) }
 }
 
-/** For a room that is or is being suspended: its pod goes, the volume stays, the relay is free for another room. */
+/** Plans a suspension: the pod is deleted, the volume stays, and the room's place at the relay becomes free. */
 export function planOfSuspended(observed: Observed, status: RoomStatus): Plan {
   return { ...planOfEnd(observed, status), ...releaseOfPod(observed) }
 }
 
-/** For a room that is meant to run. */
+/** Plans for a room that should run. If its session has just ended, the plan stops the pod instead. */
 export function planOf(observed: Observed, situation: Situation, status: RoomStatus): Plan {
   const { relay, runner, placement, stream, lifecycle } = situation
   if (lifecycle.kind !== 'goesOn') {
@@ -127,10 +135,19 @@ export function planOf(observed: Observed, situation: Situation, status: RoomSta
   }
 }
 
-/** What is done in every phase. */
+/** The plan that every phase starts from: write the status and retain the volume, and nothing else. */
 function basePlan(observed: Observed, status: RoomStatus): Plan {
-  const nothing = { deletePod: undefined, access: undefined, saves: false, create: undefined, wakeAtMs: undefined }
-  return { ...nothing, networkPolicy: undefined, retain: claimToRetain(observed), status, events: [] }
+  return {
+    deletePod: undefined,
+    access: undefined,
+    saves: false,
+    create: undefined,
+    wakeAtMs: undefined,
+    networkPolicy: undefined,
+    retain: claimToRetain(observed),
+    status,
+    events: [],
+  }
 }
 
 function planOfEnd(observed: Observed, status: RoomStatus): Plan {
@@ -146,7 +163,10 @@ function releaseOfPod(observed: Observed): Partial<Plan> {
   return { deletePod: remove, wakeAtMs }
 }
 
-/** What a failed room holds: a pod that still waits or runs goes, one that ended stays for its log once it has stopped. */
+/**
+ * Frees the resources of a failed room's pod. A pod that has terminated is kept for its log. If only its runner has
+ * ended, its other containers get until a deadline to stop. Any other pod is deleted.
+ */
 function releaseOfHeldPod(observed: Observed): Partial<Plan> {
   const pod = ownPod(observed)
   if (pod === undefined || isTerminal(pod)) return {}
@@ -154,7 +174,10 @@ function releaseOfHeldPod(observed: Observed): Partial<Plan> {
   return observed.nowMs < wakeAtMs ? { patchPod: stopPatchOf(pod), wakeAtMs } : releaseOfPod(observed)
 }
 
-/** A pod without a node does not protect its claim, which can therefore vanish while the pod waits. */
+/**
+ * Whether the pod exists but has not started. Kubernetes protects a claim only once its pod has a node, so the claim
+ * may be deleted meanwhile and must then be created again.
+ */
 function isYetToStart({ state }: Runner): boolean {
   return ['unplaced', 'starting', 'mounting', 'stuck'].includes(state)
 }
@@ -187,14 +210,14 @@ function nextGpuOf({ room, gpuCounts }: Observed, runner: Runner, create: NewPod
   return create?.gpu.kind === 'none' ? undefined : create?.gpu
 }
 
-function policyOf(observed: Observed, { relay }: RoomStatus, isPodMade: boolean): Applied | undefined {
+function policyOf(observed: Observed, { relay }: RoomStatus, createsPod: boolean): Applied | undefined {
   const { room, config } = observed
   const pod = ownPod(observed)
-  const policy = pod !== undefined || isPodMade ? roomPolicy({ room, pod, relay, config }) : undefined
+  const policy = pod !== undefined || createsPod ? roomPolicy({ room, pod, relay, config }) : undefined
   return policy && withAppliedHash(policy)
 }
 
-/** Where the runner finds its token; undefined = the relay wants none. */
+/** The Secret and key that hold the runner's token. Undefined if the relay needs no token. */
 function tokenOf(room: Room, relay: RoomRelay): NewPod['token'] {
   if (relay.kind === 'external') {
     const { name, key } = room.spec.relayTokenSecret
@@ -204,7 +227,7 @@ function tokenOf(room: Room, relay: RoomRelay): NewPod['token'] {
   return isOpen ? undefined : { secret: childNames.runnerToken(room.metadata.name), key: 'token' }
 }
 
-/** The tokens that the relay asks for. */
+/** What is needed to sign the room's tokens. Undefined if the relay is open, external, or has no key yet. */
 function accessOf(relay: RoomRelay, epoch: number): Access | undefined {
   if (relay.kind !== 'bound' || relay.relay.spec.auth.mode === 'open') return undefined
   const { metadata, status } = relay.relay
@@ -214,18 +237,21 @@ function accessOf(relay: RoomRelay, epoch: number): Access | undefined {
   return { epoch, keyId, relay: { namespace, name }, publicURL: relay.pod.publicURL ?? '' }
 }
 
-/** Whether the claim has to be made, or grown to what the spec says now. */
-function areSavesWanted({ room, saves: { claim } }: Observed, isAwaited: boolean): boolean {
+/** Whether the claim for saved games must be created, or expanded to the size in the spec. */
+function areSavesWanted({ room, saves: { claim } }: Observed, podNeedsClaim: boolean): boolean {
   const size = savesSize(room)
   if (size === undefined) return false
-  if (claim === undefined) return isAwaited
-  const has = quantityValue(claim.spec?.resources?.requests?.['storage'] ?? '') ?? 0n
-  // A claim of before, or one that another room made, may be larger. None can shrink, and only those with a volume grow.
+  if (claim === undefined) return podNeedsClaim
+  const requestedBytes = quantityValue(claim.spec?.resources?.requests?.['storage'] ?? '') ?? 0n
+  // An existing claim may be larger than the spec says. Claims cannot shrink, and only bound ones can grow.
   const mayGrow = claim.status?.phase === 'Bound' && claim.metadata.deletionTimestamp === undefined
-  return mayGrow && has < (quantityValue(size) ?? 0n)
+  return mayGrow && requestedBytes < (quantityValue(size) ?? 0n)
 }
 
-/** What is worth an event: a picture that came, a fault that is new, a suspension. The steps between say nothing. */
+/**
+ * The events for a change of status: the stream has started, a new problem needs action, the game has crashed, or the
+ * room was suspended or resumed. The steps in between get no event.
+ */
 function eventsOf(room: Room, status: RoomStatus): RecordedEvent[] {
   const crash = crashEvent(room, status)
   const others = ((status.conditions ?? []) as Condition[]).flatMap((condition) => {
@@ -239,13 +265,18 @@ function eventsOf(room: Room, status: RoomStatus): RecordedEvent[] {
 /** Each crash gets an event, although the condition stays the same from one to the next. */
 function crashEvent(room: Room, { gameCrashes: { count = 0, lastExit } = {} }: RoomStatus): RecordedEvent | undefined {
   if (count <= (room.status?.gameCrashes?.count ?? 0)) return undefined
-  return { type: 'Warning', reason: 'GameCrashed', action: 'Run', note: note(`the game has crashed: it ${lastExit}`) }
+  return {
+    type: 'Warning',
+    reason: 'GameCrashed',
+    action: 'Run',
+    note: truncateNote(`the game has crashed: it ${lastExit}`),
+  }
 }
 
 function eventOf(condition: Condition, before: Condition | undefined, status: RoomStatus): RecordedEvent | undefined {
   const { type, reason, message = '' } = condition
   if (type === 'Suspended' && reason !== 'NotSuspended') {
-    return { type: 'Normal', reason, action: 'Suspend', note: note(message) }
+    return { type: 'Normal', reason, action: 'Suspend', note: truncateNote(message) }
   }
   if (type === 'Suspended') {
     const note = 'a new session begins'
@@ -253,11 +284,13 @@ function eventOf(condition: Condition, before: Condition | undefined, status: Ro
   }
   if (type === 'Streaming' && reason === 'Live') {
     const encoder = status.encoder?.name === undefined ? '' : `, encoded by ${status.encoder.name}`
-    return { type: 'Normal', reason: 'Streaming', action: 'Stream', note: note(`${message}${encoder}`) }
+    return { type: 'Normal', reason: 'Streaming', action: 'Stream', note: truncateNote(`${message}${encoder}`) }
   }
-  return needsAction(type, reason) ? { type: 'Warning', reason, action: 'Reconcile', note: note(message) } : undefined
+  return needsAction(type, reason)
+    ? { type: 'Warning', reason, action: 'Reconcile', note: truncateNote(message) }
+    : undefined
 }
 
-function note(text: string): string {
-  return text.slice(0, 1000)
+function truncateNote(text: string): string {
+  return text.slice(0, MAX_NOTE_CHARS)
 }
