@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The relay's entry point: reads the configuration, wires all parts together and runs until shutdown.
+// The relay's entry point: reads the configuration, wires all parts together and runs until shutdown. To follow a
+// viewer, continue with http/server.ts, sessions/viewer-session.ts and auth/admission.ts.
 
 import { NestriError } from '@nestri/protocol'
 import { openMetricsServer, runApp, untilAborted } from '@nestri/runtime'
@@ -35,11 +36,18 @@ import { ViewerSession } from './sessions/viewer-session.ts'
 import type { ViewerSessionDeps } from './sessions/viewer-session.ts'
 import { MediaEndpoint } from './http/media-endpoint.ts'
 
-async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<void> {
+/** How long the relay may take to close its sockets and media workers before the process exits anyway. */
+const CLOSE_DEADLINE_MS = 2_000
+/** Limits how much of the exposure file's problem is quoted to clients. */
+const MAX_DETAIL_CHARS = 300
+
+/** Starts the relay's parts, and serves until `signal` aborts. `stack` then closes them in reverse order. */
+async function runRelay({ signal, stack, log }: App, config: RelayConfig): Promise<void> {
   const { settings } = config
   const open = settings.auth === 'open'
   if (open) log.warn('NESTRI_AUTH=open: anybody who reaches this relay may publish, watch and play')
   const names = stack.use(new OutsideNames({ log }))
+  // The exposure file says at which addresses and ports clients reach this relay from outside.
   const [exposure] = await Promise.all([
     ExposureFile.open(settings.exposureFile, log, async ({ addresses }) => await names.follow('file', addresses)),
     names.follow('settings', config.announcedAddresses),
@@ -61,8 +69,8 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
   const metrics = new RelayMetrics(settings.metrics)
   let closing = false
   const isClosing = (): boolean => closing
-  let others: MeshRooms | undefined
-  const listeners = {
+  let meshRooms: MeshRooms | undefined
+  const parts = {
     config,
     exposure,
     keys,
@@ -75,14 +83,14 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
     stack,
     isClosing,
     log,
-    others: () => others,
+    meshRooms: () => meshRooms,
   }
-  // First: a relay that says it is ready can be scraped.
-  if (settings.metrics) await serveMetrics(listeners)
-  const { port, tls } = await openListeners(listeners)
+  // Open the metrics port first, so that Prometheus can scrape every relay that reports ready.
+  if (settings.metrics) await serveMetrics(parts)
+  const { port, tls } = await openPublicPort(parts)
   if (settings.onePort) workers.tcpPort = port
   const host = await mesh.open(port, stack)
-  if (host !== undefined) others = joinRooms({ host, registry, exposure, config, port, tls, log }, stack)
+  if (host !== undefined) meshRooms = joinRooms({ host, registry, exposure, config, port, tls, log }, stack)
   if (exposure.current === undefined) {
     log.warn({ port, file: settings.exposureFile, reason: exposure.problem }, 'relay waits for its exposure file')
     await Promise.race([exposure.known, untilAborted(signal)])
@@ -90,7 +98,7 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
   const mediaPorts = workers.slots.map((slot) => slot.port)
   log.info({ port, tls, mediaPorts, addresses: config.announcedAddresses, auth: settings.auth }, 'relay is ready')
   await untilAborted(signal)
-  await drainAtEnd(listeners)
+  await drainRooms(parts)
   closing = true
 }
 
@@ -114,14 +122,17 @@ async function openWorkers(
   })
 }
 
-async function drainAtEnd({ config, registry, exposure, others }: Listeners): Promise<void> {
+/** Before a shutdown, waits up to `drainSeconds` for the rooms to finish or to move to other relays. */
+async function drainRooms({ config, registry, exposure, meshRooms }: RelayParts): Promise<void> {
   const { drainSeconds } = config.settings
+  // If a replacement starts only after this relay exits, and no peer can take the rooms, waiting only keeps people out.
   const isFutile = (): boolean =>
-    exposure.current?.restarts === true && (others()?.redirector.runnerRelays() ?? []).length === 0
+    exposure.current?.restarts === true && (meshRooms()?.redirector.runnerRelays() ?? []).length === 0
   if (drainSeconds > 0) await drained(registry, drainSeconds * 1_000, isFutile)
 }
 
-interface Listeners {
+/** The long-lived parts of the relay, which the functions below connect to its ports. */
+interface RelayParts {
   config: RelayConfig
   exposure: ExposureFile
   keys: KeyFolder
@@ -131,16 +142,16 @@ interface Listeners {
   reach: Reach
   metrics: RelayMetrics
   mesh: MeshEntry
-  /** Other relays, once this one is in the mesh. */
-  others: () => MeshRooms | undefined
+  /** The link to the rooms of other relays. Undefined until this relay has joined the mesh. */
+  meshRooms: () => MeshRooms | undefined
   stack: AsyncDisposableStack
   isClosing: () => boolean
   log: Logger
 }
 
-async function serveMetrics({ config, metrics, registry, workers, others, stack }: Listeners): Promise<void> {
+async function serveMetrics({ config, metrics, registry, workers, meshRooms, stack }: RelayParts): Promise<void> {
   const { metricsPort, listenAddress: address } = config.settings
-  const onScrape = async (): Promise<void> => await metrics.collect(registry, workers, others()?.stats())
+  const onScrape = async (): Promise<void> => await metrics.collect(registry, workers, meshRooms()?.stats())
   const opening = openMetricsServer({ port: metricsPort, address, registry: metrics.registry, onScrape })
   stack.use(
     await opening.catch((error: unknown) => {
@@ -149,42 +160,42 @@ async function serveMetrics({ config, metrics, registry, workers, others, stack 
   )
 }
 
-/** Opens the public port. At the end everybody is told first, then it is closed. */
-async function openListeners(listeners: Listeners): Promise<{ port: number; tls: boolean }> {
-  const { config, keys, registry, metrics, mesh, others, stack, log } = listeners
+/** Opens the port for pages, viewers and runners. At shutdown, sessions get ERR_DRAINING before the port closes. */
+async function openPublicPort(parts: RelayParts): Promise<{ port: number; tls: boolean }> {
+  const { config, keys, registry, metrics, mesh, meshRooms, stack, log } = parts
   const { auth, plain, allowedOrigins, persistDir } = config.settings
   const admission = new Admission(keys, auth, registry.access)
   const onRefused = (code: string): void => {
     metrics.refused(code)
     log.debug({ code }, 'refused')
   }
-  const onJoined = joinedHandler(listeners)
+  const onJoined = createJoinRecorder(parts)
   const sessions = new Set<ViewerSession | RunnerSession>()
-  const keep = (socket: WebSocket, session: ViewerSession | RunnerSession): void => {
+  const trackSession = (socket: WebSocket, session: ViewerSession | RunnerSession): void => {
     sessions.add(session)
     socket.once('close', () => sessions.delete(session))
   }
-  const gate = gateOf(listeners)
+  const requestChecks = requestChecksOf(parts)
   const ice = new IceServers(config.settings, log)
-  const { tls, ...port } = portOf(listeners)
-  const viewerRelays = (): string[] => others()?.redirector.viewerRelays() ?? []
-  const runnerRelays = (): string[] => others()?.redirector.runnerRelays() ?? []
+  const { tls, ...portOptions } = portOptionsOf(parts)
+  const viewerRelays = (): string[] => meshRooms()?.redirector.viewerRelays() ?? []
+  const runnerRelays = (): string[] => meshRooms()?.redirector.runnerRelays() ?? []
   const media = stack.use(
-    new MediaEndpoint({ ...gate, admission, registry, ice, viewerRelays, runnerRelays, log, onJoined }),
+    new MediaEndpoint({ ...requestChecks, admission, registry, ice, viewerRelays, runnerRelays, log, onJoined }),
   )
   const http = stack.use(
     await openHttpServer({
-      ...port,
+      ...portOptions,
       tls,
       routes: {
-        ...gate,
+        ...requestChecks,
         admission,
         registry,
-        moveRoom: (room, url) => others()?.redirector.moveRunner(registry.here(room), url) ?? false,
-        flushAccess: async () => await listeners.accessFile.flush(),
+        moveRoom: (room, url) => meshRooms()?.redirector.moveRunner(registry.here(room), url) ?? false,
+        flushAccess: async () => await parts.accessFile.flush(),
         media,
         files: new StaticFiles(config.viewerFolder, { roams: config.settings.mesh === 'on', frames: allowedOrigins }),
-        portal: new PortalTunnel({ ...gate, keys, persistDir, log }),
+        portal: new PortalTunnel({ ...requestChecks, keys, persistDir, log }),
         plain: tls === undefined ? undefined : plain,
         log,
         onRefused,
@@ -192,12 +203,12 @@ async function openListeners(listeners: Listeners): Promise<{ port: number; tls:
       log,
       onViewer: (socket, address) => {
         const deps = { admission, keys, registry, ice, log, onRefused, otherRelays: viewerRelays, onJoined, address }
-        keep(socket, new ViewerSession(socket, deps))
+        trackSession(socket, new ViewerSession(socket, deps))
       },
       onRunner: (socket) => {
         const onStats: RunnerSessionDeps['onStats'] = (runner, stats) => metrics.reported(runner, stats)
         const deps = { admission, registry, log, onRefused, onStats, otherRelays: runnerRelays }
-        keep(socket, new RunnerSession(socket, deps))
+        trackSession(socket, new RunnerSession(socket, deps))
       },
       onMesh: mesh.onMesh,
     }),
@@ -208,10 +219,10 @@ async function openListeners(listeners: Listeners): Promise<{ port: number; tls:
   return { port: http.port, tls: tls !== undefined }
 }
 
-function portOf({
+function portOptionsOf({
   config,
   workers,
-}: Listeners): Pick<HttpServerOptions, 'port' | 'address' | 'tls' | 'publicTls' | 'loopbackCert' | 'findWorker'> {
+}: RelayParts): Pick<HttpServerOptions, 'port' | 'address' | 'tls' | 'publicTls' | 'loopbackCert' | 'findWorker'> {
   const { endpointPort, listenAddress, tlsCert, tlsKey, publicCert, publicKey, onePort } = config.settings
   const pair = (cert?: string, key?: string): TlsFiles | undefined =>
     cert === undefined || key === undefined ? undefined : { cert, key }
@@ -225,52 +236,57 @@ function portOf({
   }
 }
 
-/** A viewer's media is connected. */
-function joinedHandler({ metrics, reach }: Listeners): ViewerSessionDeps['onJoined'] {
+/** Returns the callback for a viewer whose media has connected. It records the join time and the addresses used. */
+function createJoinRecorder({ metrics, reach }: RelayParts): ViewerSessionDeps['onJoined'] {
   return (ms, address, mediaAddress) => {
     metrics.joined(ms)
     reach.saw(address, mediaAddress)
   }
 }
 
-/** What everybody is asked about who comes in by HTTP. */
-function gateOf(
-  listeners: Listeners,
+/** What the HTTP handlers need to check a request: allowed origins, trusted proxies and whether the relay is ready. */
+function requestChecksOf(
+  parts: RelayParts,
 ): Pick<RouteDeps, 'allowedOrigins' | 'publicUrl' | 'unready' | 'isClosing' | 'trustedProxies'> {
-  const { config, exposure, workers, others, isClosing } = listeners
+  const { config, exposure, workers, meshRooms, isClosing } = parts
   const publicUrl = (): string => exposure.current?.publicUrl ?? ''
   return {
     allowedOrigins: () =>
-      [...config.settings.allowedOrigins, publicUrl(), ...(others()?.origins() ?? [])].filter((one) => one !== ''),
+      [...config.settings.allowedOrigins, publicUrl(), ...(meshRooms()?.origins() ?? [])].filter(
+        (origin) => origin !== '',
+      ),
     publicUrl,
-    unready: () => unreadyOf(exposure, workers),
+    unready: () => notReadyError(exposure, workers),
     trustedProxies: config.trustedProxies,
     isClosing,
   }
 }
 
-/** What keeps the relay from serving rooms. */
-function unreadyOf(exposure: ExposureFile, workers: MediaWorkers): NestriError | undefined {
-  if (exposure.current === undefined) return new NestriError('ERR_EXPOSURE', { detail: exposure.problem.slice(0, 300) })
+/** The reason why the relay cannot serve rooms now, or undefined if it can. */
+function notReadyError(exposure: ExposureFile, workers: MediaWorkers): NestriError | undefined {
+  if (exposure.current === undefined)
+    return new NestriError('ERR_EXPOSURE', { detail: exposure.problem.slice(0, MAX_DETAIL_CHARS) })
   return workers.alive ? undefined : new NestriError('ERR_WORKERS')
 }
 
+// runApp needs the log level from the configuration. An error in the configuration is thrown later, inside runApp,
+// which reports it and sets the exit status.
 let config: RelayConfig | undefined
-let problem: unknown
+let configError: unknown
 try {
   config = readConfig()
 } catch (error) {
-  problem = error
+  configError = error
 }
 await runApp(
   {
     name: 'relay',
     logLevel: config?.logLevel ?? 'info',
     endWithParent: config?.settings.parentStdin ?? false,
-    closeDeadlineMs: 2_000,
+    closeDeadlineMs: CLOSE_DEADLINE_MS,
   },
   async (app) => {
-    if (config === undefined) throw problem
-    await relay(app, config)
+    if (config === undefined) throw configError
+    await runRelay(app, config)
   },
 )

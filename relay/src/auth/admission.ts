@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Admission by token for viewers, runners and API calls. The room does not have to exist yet. A room checks its own
-// limits, and sessions watch the access list for revocations.
+// Checks the tokens of viewers, runners and API calls, and returns what each may do. The room need not exist yet. Each
+// room enforces its own limits, and each session watches the access list for later revocations.
 
 import { createHash } from 'node:crypto'
 import { isLinkSecret, NestriError } from '@nestri/protocol'
@@ -23,17 +23,17 @@ import type { KeyFolder } from './key-folder.ts'
 import { NEVER } from './short-links.ts'
 import { assertCovers, readToken, verifyToken } from './tokens.ts'
 
-/** What a link grants. */
+/** The rights that come from the link with which a viewer joined. */
 interface LinkGrant extends Credentials {
   role: Role
-  /** When the link expires, in Unix seconds; undefined = there is no link. */
+  /** When the link expires, in Unix seconds. Undefined if the viewer joined without a link. */
   linkExp: number | undefined
-  /** Set if it is a pass of the library. */
+  /** Set if the token is a pass, which the library's portal issues for one of its sessions. */
   pass?: PassTraits & { name?: string }
   viewer?: string
 }
 
-/** The seat and player number in a resume token, and the Unix second of its issue. */
+/** The seat and player number in a resume token, and when the token was issued, in Unix seconds. */
 export interface TokenSeat {
   seat: number
   player?: number | undefined
@@ -44,13 +44,13 @@ export interface TokenSeat {
 export interface ViewerGrant extends LinkGrant {
   room: string
   viewer: string
-  /** Claim on a seat from an earlier connection, with the second when it was put down. */
+  /** The seat that the viewer held on an earlier connection, and asks to get back. */
   claim: TokenSeat | undefined
-  /** Whether it came back with a resume token. */
+  /** Whether the viewer was admitted by a resume token. */
   resumed: boolean
 }
 
-/** What an API caller may see. */
+/** Who makes an API call, which decides the rooms that it may see. A `home` is a site that uses a public relay. */
 export type Caller =
   | { kind: 'anybody' }
   | { kind: 'operator' }
@@ -61,44 +61,48 @@ export type Caller =
 type Hello = Extract<ViewerMessage, { type: 'hello' }>
 type Announce = Extract<RunnerMessage, { type: 'announce' }>
 
-/** What holds for a room whose runner has no token (NESTRI_AUTH=open) and wishes nothing. */
+/** The settings of a room whose runner has no token (NESTRI_AUTH=open) and announces no settings of its own. */
 const OPEN_ROOM = { public: true, seats: 1, maxViewers: 100 }
-/** A viewer without a token (NESTRI_AUTH=open) is never revoked. */
+/** The grant of a viewer without a token (NESTRI_AUTH=open). No revocation reaches the highest generation. */
 const WITHOUT_LINK = { generation: Number.MAX_SAFE_INTEGER, link: [], linkExp: undefined }
+/** The kinds of token that people share as links. */
 const LINK_USES = ['invite', 'guest', 'play-along'] as const
+/** How many bytes of a SHA-256 hash make a link's ID. */
+const LINK_ID_BYTES = 8
 
+/** Verifies tokens against the relay's keys. With `auth: 'open'`, viewers and runners need no token. */
 export class Admission {
   readonly #keys: KeyFolder
-  readonly #open: boolean
+  readonly #isOpen: boolean
   readonly #access: AccessList
 
   constructor(keys: KeyFolder, auth: 'token' | 'open', access: AccessList = new AccessList()) {
     this.#access = access
     this.#keys = keys
-    this.#open = auth === 'open'
+    this.#isOpen = auth === 'open'
   }
 
   /**
-   * A viewer's right to join: the resume token where it is good, else the invite.
+   * Admits a viewer by its resume token if that is valid, and otherwise by the token of its link.
    * @throws {NestriError} ERR_TOKEN_*
    */
   async viewer(hello: Pick<Hello, 'room' | 'resume' | 'token' | 'role'>): Promise<ViewerGrant> {
     const { room, resume, token, role } = hello
     if (resume !== undefined) {
       try {
-        return await this.#resumed(room, resume, token)
+        return await this.#grantOfResumeToken(room, resume, token)
       } catch (error) {
-        if (token === undefined && !this.#open) throw error
+        if (token === undefined && !this.#isOpen) throw error
       }
     }
     const newcomer = { room, viewer: ulid(), claim: undefined, resumed: false }
-    if (token !== undefined) return { ...newcomer, ...(await this.#invited(room, token)) }
-    if (!this.#open) throw new NestriError('ERR_TOKEN_MISSING')
+    if (token !== undefined) return { ...newcomer, ...(await this.#grantOfLink(room, token)) }
+    if (!this.#isOpen) throw new NestriError('ERR_TOKEN_MISSING')
     return { ...newcomer, role: role ?? 'spectator', ...WITHOUT_LINK }
   }
 
   /**
-   * A runner's right to publish its room.
+   * Admits a runner if its token is for the room and the epoch that it announces, and returns the token's claims.
    * @throws {NestriError} ERR_TOKEN_*
    */
   async runner({
@@ -108,7 +112,7 @@ export class Admission {
     wishes,
   }: Pick<Announce, 'room' | 'epoch' | 'token' | 'wishes'>): Promise<RunnerClaims> {
     if (token === undefined) {
-      if (!this.#open) throw new NestriError('ERR_TOKEN_MISSING')
+      if (!this.#isOpen) throw new NestriError('ERR_TOKEN_MISSING')
       return { use: 'runner', room, uid: '', epoch, generation: 0, ...(wishes ?? OPEN_ROOM) }
     }
     const claims = await this.#runnerClaims(room, token)
@@ -122,7 +126,7 @@ export class Admission {
   }
 
   /**
-   * The right to publish `room` of somebody who announces nothing (WHIP): the epoch is the token's.
+   * Admits a WHIP publisher to `room`. WHIP announces no epoch, so the one in the token is used.
    * @throws {NestriError} ERR_TOKEN_*
    */
   async publisher(room: string, token: string | undefined): Promise<RunnerClaims> {
@@ -130,7 +134,8 @@ export class Admission {
   }
 
   /**
-   * What the caller of an HTTP request may see. Without a token: public rooms, in open mode every room.
+   * Identifies the caller of an HTTP request. Without a token it is `anybody`, who sees the public rooms, or every room
+   * in open mode.
    * @throws {NestriError} ERR_TOKEN_*
    */
   async caller(token: string | undefined): Promise<Caller> {
@@ -149,14 +154,14 @@ export class Admission {
     else
       this.#access.assertAdmits(room, {
         generation,
-        link: claims.use === 'resume' ? (claims.link?.ids ?? []) : chainOf(claims, token),
+        link: claims.use === 'resume' ? (claims.link?.ids ?? []) : linkIdsOf(claims, token),
       })
     return { kind: 'room', room }
   }
 
   /**
-   * Lets only an operator through, and returns when its token was issued, in Unix seconds.
-   * @param room the only room that the request is about; a home or a portal passes for its own
+   * Requires an operator token, and returns when it was issued, in Unix seconds.
+   * @param room the one room that the request concerns, if any. The key of a site or a portal covers only its own rooms
    * @throws {NestriError} ERR_TOKEN_*
    */
   async operator(token: string | undefined, room = ''): Promise<number> {
@@ -167,14 +172,14 @@ export class Admission {
   }
 
   /**
-   * The room that a viewer wants. A short link does not name it.
+   * Returns the room that a viewer asks for. A short link contains no room name, so its room is looked up.
    * @throws {NestriError} ERR_TOKEN_UNKNOWN or ERR_TOKEN_EXPIRED
    */
   roomOf({ room, token }: Pick<Hello, 'room' | 'token'>): string {
     return isLinkSecret(token) ? this.#access.shortLinks.find(token).room : room
   }
 
-  async #invited(room: string, token: string): Promise<LinkGrant> {
+  async #grantOfLink(room: string, token: string): Promise<LinkGrant> {
     if (isLinkSecret(token)) {
       const link = this.#access.shortLinks.find(token)
       assertRoom(link.room, room)
@@ -184,54 +189,54 @@ export class Admission {
     assertRoom(claims.room, room)
     if (claims.use === 'pass') {
       const { role, link, viewer = ulid(), use: _use, room: _room, exp: _exp, ...pass } = claims
-      // The expiry is only for joining. The visit lasts until the portal removes it.
+      // A pass's expiry limits only when it can be used to join. The viewer then stays until the portal removes it.
       return { role, link, viewer, generation: 0, linkExp: NEVER, pass }
     }
     const { role, generation, exp } = claims
-    return { role, generation, link: chainOf(claims, token), linkExp: exp }
+    return { role, generation, link: linkIdsOf(claims, token), linkExp: exp }
   }
 
-  async #resumed(room: string, resume: string, token: string | undefined): Promise<ViewerGrant> {
+  async #grantOfResumeToken(room: string, resume: string, token: string | undefined): Promise<ViewerGrant> {
     const { claims, issuedAt } = await verifyToken(this.#keys, resume, ['resume'])
     assertRoom(claims.room, room)
     const { role, viewer, seat, player } = claims
     const claim = seat === undefined ? undefined : { seat, issuedAt, ...(player !== undefined && { player }) }
-    const grant = { room, role, viewer, claim, resumed: true, ...(await this.#linkBehind(claims, token)) }
-    // Checked here too, so that a new link counts in a tab whose resume token is revoked.
+    const grant = { room, role, viewer, claim, resumed: true, ...(await this.#originalLink(claims, token)) }
+    // Check for revocation now, so that `viewer` can fall back on a new link if the tab's resume token is revoked.
     this.#access.assertAdmits(room, grant)
     return grant
   }
 
   /** The link that a resume token was issued for. */
-  async #linkBehind(claims: ResumeClaims, token: string | undefined): Promise<Omit<LinkGrant, 'role'>> {
+  async #originalLink(claims: ResumeClaims, token: string | undefined): Promise<Omit<LinkGrant, 'role'>> {
     const { room, role, generation, viewer, link, pass, exp } = claims
     if (link !== undefined) return { generation, link: link.ids, linkExp: link.exp, ...(pass && { pass }) }
     if (generation === WITHOUT_LINK.generation) return WITHOUT_LINK
     // Resume tokens of earlier releases do not name their link, but pages send the link along.
-    const sent = token === undefined ? undefined : await this.#invited(room, token).catch(() => undefined)
+    const sent = token === undefined ? undefined : await this.#grantOfLink(room, token).catch(() => undefined)
     return sent?.role === role && sent.generation === generation
       ? sent
-      : { generation, link: [idOf(viewer)], linkExp: exp }
+      : { generation, link: [hashId(viewer)], linkExp: exp }
   }
 
   async #runnerClaims(room: string, token: string): Promise<RunnerClaims> {
     const { claims, isExpired } = await readToken(this.#keys, token, ['runner'])
     assertRoom(claims.room, room)
-    // A session must be able to reconnect while its operator is away and cannot renew the token.
+    // The current session may use an expired token, so that it can reconnect while no operator runs to renew it.
     if (!isExpired || isCurrentSession(this.#access.get(room), claims)) return claims
     throw new NestriError(claims.renewable === true ? 'ERR_TOKEN_STALE' : 'ERR_TOKEN_EXPIRED')
   }
 }
 
-/** The ids of a link and of those that it was minted from. */
-function chainOf(claims: InviteClaims | GuestClaims | PlayAlongClaims, token: string): string[] {
-  // The signature is left out: base64url can spell the same one in several ways.
-  const id = idOf(token.slice(0, token.lastIndexOf('.')))
+/** The IDs of a link and of the links that it was derived from. Revoking any of them revokes this link. */
+function linkIdsOf(claims: InviteClaims | GuestClaims | PlayAlongClaims, token: string): string[] {
+  // The ID leaves out the signature, because base64url can encode the same signature in several ways.
+  const id = hashId(token.slice(0, token.lastIndexOf('.')))
   return claims.use === 'invite' ? [id] : [...(claims.parents ?? []), id]
 }
 
-function idOf(text: string): string {
-  return createHash('sha256').update(text).digest().toString('base64url', 0, 8)
+function hashId(text: string): string {
+  return createHash('sha256').update(text).digest().toString('base64url', 0, LINK_ID_BYTES)
 }
 
 function assertRoom(granted: string, asked: string): void {

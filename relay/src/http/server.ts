@@ -31,22 +31,24 @@ import type { TlsFiles } from './tls-files.ts'
 import { Upgrades } from './upgrades.ts'
 
 export interface HttpServerOptions {
-  /** TCP port; 0 picks a free one. */
+  /** The TCP port. 0 picks a free one. */
   port: number
-  /** Address to listen on; empty = all. */
+  /** The address to listen on. Empty means all addresses. */
   address: string
   tls: TlsFiles | undefined
   publicTls?: TlsFiles | undefined
-  /** NESTRI_LOOPBACK_TLS_CERT. */
+  /** A file with the certificate and key for connections to a loopback address (NESTRI_LOOPBACK_TLS_CERT). */
   loopbackCert?: string | undefined
-  /** Set if media over TCP comes to this port too. */
+  /** Finds the media worker for an ICE-TCP connection. Set only if media over TCP shares this port. */
   findWorker?: FindWorker | undefined
   routes: RouteDeps
   log: Logger
-  /** @param address IP address that he comes from; that of a proxy where there is one that is not trusted */
+  /**
+   * Takes over a viewer's WebSocket. `address` is the viewer's IP address, or that of an untrusted proxy in between.
+   */
   onViewer: (socket: WebSocket, address: string) => void
   onRunner: (socket: WebSocket) => void
-  /** Takes connections of other relays; undefined = there is no mesh. */
+  /** Takes over a connection from another relay. Undefined if the mesh is off. */
   onMesh?: ((stream: Duplex, from: MeshOrigin) => void) | undefined
 }
 
@@ -61,12 +63,15 @@ export interface HttpServer extends AsyncDisposable {
   port: number
 }
 
-/** TCP connections of all. */
+/** The limit on open TCP connections, for all clients together. */
 const MAX_CONNECTIONS = 16_384
-/** Nobody takes longer to answer a request, and a client that does not read its answer is not waited for, in ms. */
+/** A connection is closed after this long without traffic during a request, as when a client does not read. */
 const STALL_MS = 15_000
-/** Longer than proxies keep an idle connection: they would send a request into one that we are closing. */
+/** Longer than proxies keep an idle connection. Otherwise a proxy could send a request just as the relay closes it. */
 const KEEP_ALIVE_MS = 75_000
+const TLS_HANDSHAKE_MS = 10_000
+/** Limits how much of a client's path an error quotes. */
+const MAX_QUOTED_CHARS = 100
 const LIMITS = {
   headersTimeout: 10_000,
   requestTimeout: 15_000,
@@ -75,7 +80,7 @@ const LIMITS = {
 }
 
 /**
- * Opens the port.
+ * Listens on the relay's TCP port. Disposing of the result closes the port and its HTTP connections.
  * @throws {NestriError} ERR_PORT_IN_USE
  */
 export async function openHttpServer(options: HttpServerOptions): Promise<HttpServer> {
@@ -86,8 +91,8 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
   const plain = createServer(LIMITS, handler)
   const secure = await openSecureServers(options, handler, stack)
   const servers = [plain, ...secure.servers] as const
-  const isAlone = servers.length === 1 && onMesh === undefined && findWorker === undefined
-  const { server, dropUndecided } = isAlone
+  const isPlainHttpOnly = servers.length === 1 && onMesh === undefined && findWorker === undefined
+  const { server, dropUndecided } = isPlainHttpOnly
     ? { server: plain, dropUndecided: () => undefined }
     : createSharedPort({
         servers,
@@ -96,9 +101,9 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
         onMedia: findWorker && ((socket) => forwardIceTcp(socket, findWorker)),
       })
   server.maxConnections = MAX_CONNECTIONS
-  const sockets = acceptSockets(servers, upgrades, options)
+  const webSocketServers = acceptWebSockets(servers, upgrades, options)
   stack.defer(async () => {
-    for (const one of sockets) one.close()
+    for (const webSocketServer of webSocketServers) webSocketServer.close()
     options.routes.portal.close()
     server.close()
     dropUndecided()
@@ -113,31 +118,37 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
   }
 }
 
+/** Creates an HTTPS server for each certificate. `choose` picks the one for a new connection by its addresses. */
 async function openSecureServers(
   { tls, publicTls, loopbackCert, log }: HttpServerOptions,
   handler: RequestListener,
   stack: AsyncDisposableStack,
 ): Promise<{ servers: Server[]; choose: (socket: Socket) => Server | undefined }> {
   if (tls === undefined) return { servers: [], choose: () => undefined }
-  const options = { ...LIMITS, ...(await readTls(tls)), handshakeTimeout: 10_000, minVersion: 'TLSv1.2' } as const
-  const second = publicTls && stack.use(new PublicTls(publicTls, options, handler, log))
-  await second?.reload()
-  const first = createTlsServer(
-    { ...options, SNICallback: (name, done) => done(null, second?.contextFor(name)) },
+  const options = {
+    ...LIMITS,
+    ...(await readTls(tls)),
+    handshakeTimeout: TLS_HANDSHAKE_MS,
+    minVersion: 'TLSv1.2',
+  } as const
+  const publicServer = publicTls && stack.use(new PublicTls(publicTls, options, handler, log))
+  await publicServer?.reload()
+  const defaultServer = createTlsServer(
+    { ...options, SNICallback: (name, done) => done(null, publicServer?.contextFor(name)) },
     handler,
   )
   stack.use(
     reloadTls(tls, log, (pair) => {
-      first.setSecureContext({ ...options, ...pair })
-      second?.setFallback(pair)
+      defaultServer.setSecureContext({ ...options, ...pair })
+      publicServer?.setFallback(pair)
     }),
   )
   const loopback = loopbackCert === undefined ? undefined : await openLoopbackServer(loopbackCert, options, handler)
-  const others = [loopback, second].filter((other) => other !== undefined)
-  const servers = [first, ...others.map(({ server }) => server)]
-  // A client that does not like our certificate, or junk: nothing of ours failed.
+  const others = [loopback, publicServer].filter((other) => other !== undefined)
+  const servers = [defaultServer, ...others.map(({ server }) => server)]
+  // A handshake fails if the client rejects the certificate or does not speak TLS. Neither is an error of the relay.
   for (const server of servers) server.on('tlsClientError', () => undefined)
-  return { servers, choose: (socket) => others.find((other) => other.takes(socket))?.server ?? first }
+  return { servers, choose: (socket) => others.find((other) => other.takes(socket))?.server ?? defaultServer }
 }
 
 async function openLoopbackServer(
@@ -160,10 +171,10 @@ function originOf({ remoteAddress = '', remotePort = 0 }: Socket, webSocket: boo
   return { address: remoteAddress, port: remotePort, webSocket }
 }
 
-/** Takes a WebSocket over; `address` is where it comes from. */
+/** Takes over an accepted WebSocket. `address` is the client's IP address. */
 type SocketHandler = (socket: WebSocket, request: IncomingMessage, address: string) => void
 
-/** What a listener's error means: ERR_PORT_IN_USE or ERR_ADDRESS where that is it, else the error itself. */
+/** Translates an error of `listen` into ERR_PORT_IN_USE or ERR_ADDRESS. Returns any other error unchanged. */
 export function portError(error: unknown, port: number): unknown {
   const { code, address = '' } = error as { code?: string; address?: string }
   if (code === 'EADDRINUSE') return new NestriError('ERR_PORT_IN_USE', { port }, { cause: error })
@@ -179,7 +190,12 @@ async function listen(server: NetServer, port: number, address: string): Promise
   }
 }
 
-function acceptSockets(servers: readonly Server[], upgrades: Upgrades, options: HttpServerOptions): WebSocketServer[] {
+/** Handles upgrade requests: refuses them, or passes the new WebSocket to the handler of its path. */
+function acceptWebSockets(
+  servers: readonly Server[],
+  upgrades: Upgrades,
+  options: HttpServerOptions,
+): WebSocketServer[] {
   const { routes, log, onViewer, onRunner, onMesh } = options
   const handlers: Record<SocketName, SocketHandler | undefined> = {
     viewerSocket: (socket, _, address) => onViewer(socket, address),
@@ -201,7 +217,8 @@ function acceptSockets(servers: readonly Server[], upgrades: Upgrades, options: 
       routes.onRefused(error.code)
       refuseUpgrade(socket, error)
     }
-    if (found?.handler === undefined) return refuse(new NestriError('ERR_NOT_FOUND', { path: path.slice(0, 100) }))
+    if (found?.handler === undefined)
+      return refuse(new NestriError('ERR_NOT_FOUND', { path: path.slice(0, MAX_QUOTED_CHARS) }))
     const { route, handler, webSockets } = found
     const refusal = upgrades.refusalOf(request, path)
     if (refusal !== undefined) return refuse(refusal)

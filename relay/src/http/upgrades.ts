@@ -18,47 +18,50 @@ export interface UpgradesOptions {
   isClosing: () => boolean
   unready: () => NestriError | undefined
   plain: PlainMode
-  /** Reverse proxies whose X-Forwarded-For is believed. */
+  /** The reverse proxies whose X-Forwarded-For header is trusted. */
   trustedProxies: BlockList
 }
 
-/** As much of a WebSocket as is counted. */
-interface Counted {
+/** The part of a WebSocket that is needed to count it. */
+interface CountedSocket {
   once: (event: string, listener: () => void) => unknown
   off: (event: string, listener: () => void) => unknown
 }
 
 /**
- * WebSockets of all, and those of one address that have not shown a token yet. Who has is not counted by address: behind a
- * proxy that is not trusted everybody has the same.
+ * The limits on all open WebSockets, and on those of one IP address that have not presented a token yet. Authenticated
+ * sockets have no limit per address, because all clients behind an untrusted proxy share one.
  */
 const LIMITS = { sockets: 8_192, unauthenticatedPerAddress: 512 }
+/** Limits how much of a client's Origin header an error quotes. */
+const MAX_QUOTED_CHARS = 100
 
+/** Checks upgrade requests, and counts the open WebSockets to enforce the limits. */
 export class Upgrades {
   readonly #options: UpgradesOptions
   readonly #limits: typeof LIMITS
   readonly #unauthenticated = new Map<string, number>()
-  #open = 0
+  #openCount = 0
 
   constructor(options: UpgradesOptions, limits: typeof LIMITS = LIMITS) {
     this.#options = options
     this.#limits = limits
   }
 
-  /** IP address that a request comes from; that of a proxy where there is one that is not trusted. */
+  /** Returns the client's IP address, or that of an untrusted proxy in between. */
   addressOf(request: Pick<IncomingMessage, 'headers' | 'socket'>): string {
     return clientAddress(request, this.#options.trustedProxies)
   }
 
-  /** Why a request to one of our paths gets no WebSocket; undefined = it may have one. */
+  /** Returns the error with which to refuse an upgrade on `path`, or undefined if the upgrade is allowed. */
   refusalOf(request: Pick<IncomingMessage, 'headers' | 'socket'>, path: string): NestriError | undefined {
     const { allowedOrigins, isClosing, unready, plain } = this.#options
     const { origin, host } = request.headers
     if (!isAllowedOrigin(origin, host, allowedOrigins())) {
-      return new NestriError('ERR_ORIGIN', { origin: String(origin).slice(0, 100) })
+      return new NestriError('ERR_ORIGIN', { origin: String(origin).slice(0, MAX_QUOTED_CHARS) })
     }
     if (isClosing()) return new NestriError('ERR_DRAINING')
-    // Relays encrypt what they say themselves.
+    // The mesh protocol has its own encryption, so its WebSocket needs no TLS.
     const mode = ROUTES.meshSocket.paths.includes(path) ? undefined : plain
     if (!mayBePlain(request, mode, path === '/runner' || path === TUNNEL_PATH || isGatewayRequest(request, path)))
       return new NestriError('ERR_PLAIN', { path })
@@ -67,24 +70,24 @@ export class Upgrades {
     return this.#isFull(this.addressOf(request)) ? new NestriError('ERR_RELAY_FULL') : undefined
   }
 
-  /** Counts a WebSocket until it is closed, and as a stranger's until it has shown a token. */
-  add(socket: Counted, address: string): void {
-    this.#open++
+  /** Counts a WebSocket towards the total until it closes, and towards its address's limit until it is admitted. */
+  add(socket: CountedSocket, address: string): void {
+    this.#openCount++
     this.#unauthenticated.set(address, (this.#unauthenticated.get(address) ?? 0) + 1)
-    const forget = (): void => {
-      socket.off(ADMITTED, forget)
-      socket.off('close', forget)
+    const uncountAddress = (): void => {
+      socket.off(ADMITTED, uncountAddress)
+      socket.off('close', uncountAddress)
       const left = (this.#unauthenticated.get(address) ?? 1) - 1
       if (left <= 0) this.#unauthenticated.delete(address)
       else this.#unauthenticated.set(address, left)
     }
-    socket.once(ADMITTED, forget)
-    socket.once('close', forget)
-    socket.once('close', () => this.#open--)
+    socket.once(ADMITTED, uncountAddress)
+    socket.once('close', uncountAddress)
+    socket.once('close', () => this.#openCount--)
   }
 
   #isFull(address: string): boolean {
     const { sockets, unauthenticatedPerAddress } = this.#limits
-    return this.#open >= sockets || (this.#unauthenticated.get(address) ?? 0) >= unauthenticatedPerAddress
+    return this.#openCount >= sockets || (this.#unauthenticated.get(address) ?? 0) >= unauthenticatedPerAddress
   }
 }

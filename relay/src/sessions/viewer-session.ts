@@ -37,9 +37,9 @@ import { nextSections } from './viewer-sections.ts'
 import { attach, isOtherFormat, isShowing } from './viewer-source.ts'
 import { welcomeOf } from './viewer-welcome.ts'
 
-/** When a resume token is replaced while the viewer is connected. */
+/** How often a connected viewer gets a new resume token. */
 const RESUME_RENEW_MS = 240_000
-/** How long an old connection is kept beside the one that takes its place, in ms. */
+/** How long a replaced media connection stays open beside the new one. */
 const CHANGE_OVER_MS = 2_000
 
 export interface ViewerSessionDeps {
@@ -50,11 +50,11 @@ export interface ViewerSessionDeps {
   registry: RoomRegistry
   log: Logger
   onRefused: (code: string) => void
-  /** STUN and TURN servers that viewers are told. */
+  /** The STUN and TURN servers to send to viewers. */
   ice: IceServers
-  /** Other relays that may take a viewer in, best first. */
+  /** The URLs of other relays that the viewer can move to, best first. */
   otherRelays: () => string[]
-  /** Time from the socket's opening to connected media, in ms, and the IP addresses that both come from. */
+  /** Called when media connects, with the ms since the socket opened, and the IP addresses of socket and media. */
   onJoined: (ms: number, address: string, mediaAddress: string) => void
 }
 
@@ -62,34 +62,35 @@ type Hello = Extract<ViewerMessage, { type: 'hello' }>
 
 interface Joined {
   grant: ViewerGrant
-  /** Replaced when the room comes to this relay or goes to another one. */
+  /** Replaced when the room moves to or from this relay. */
   room: ViewerRoom
   viewer: RoomViewer
   pass: ViewerPass
 }
 
+/** Serves one viewer's WebSocket, from its `hello` until the socket closes. */
 export class ViewerSession {
   readonly #deps: ViewerSessionDeps
   readonly #socket: MessageSocket<typeof viewerMessage, RelayToViewer>
   readonly #queue: SerialQueue
   readonly #openedAtMs: number = performance.now()
-  #greeted = false
+  #hasHello = false
   #player: number | undefined
   #joined: Joined | undefined
   #unwatchAccess: (() => void) | undefined
   #media: ViewerMedia | undefined
-  /** Shows what the room showed before it moved, for a moment. */
-  #old: ViewerMedia | undefined
+  /** The replaced media connection, which keeps the viewer's video going for CHANGE_OVER_MS. */
+  #previousMedia: ViewerMedia | undefined
   #sections: ViewerSection[] = []
-  #sessionId = '0'
-  #version = 0
+  #sdpSessionId = '0'
+  #sdpVersion = 0
   #negotiation = 0
-  /** The offer that waits for its answer. */
-  #awaiting: number | undefined
-  /** The room's media changed while an answer was awaited. */
-  #stale = false
+  /** The number of the SDP offer that the viewer has not answered yet. */
+  #pendingOffer: number | undefined
+  /** Whether the room's media changed while an offer was pending, so that another offer must follow. */
+  #needsNewOffer = false
   readonly #move = new QuietMove()
-  readonly #gate = new OfferGate()
+  readonly #offerGate = new OfferGate()
   #timers: Partial<Record<'answer' | 'resume' | 'end', NodeJS.Timeout>> = {}
 
   constructor(socket: WebSocket, deps: ViewerSessionDeps) {
@@ -106,7 +107,7 @@ export class ViewerSession {
     })
   }
 
-  /** Ends the connection because the relay goes; the viewer comes back by itself. */
+  /** Closes the connection because the relay shuts down. The error is not final, so the viewer reconnects. */
   close(error: NestriError, closeCode: number): void {
     this.#socket.refuse(error, { final: false, closeCode })
   }
@@ -116,19 +117,20 @@ export class ViewerSession {
       this.#socket.send({ type: 'pong', at: message.at })
       return
     }
-    if ((message.type === 'hello') === this.#greeted) {
+    // `hello` must be the first message, and must not be repeated.
+    if ((message.type === 'hello') === this.#hasHello) {
       throw new NestriError('ERR_MESSAGE_ORDER', { type: message.type })
     }
-    this.#greeted = true
+    this.#hasHello = true
     if (!this.#queue.add(() => this.#handle(message))) throw new NestriError('ERR_RATE', { limit: 'fewer' })
   }
 
   async #handle(message: Exclude<ViewerMessage, { type: 'ping' }>): Promise<void> {
     switch (message.type) {
       case 'hello':
-        return await this.#hello(message)
+        return await this.#onHello(message)
       case 'answer':
-        return await this.#answer(message)
+        return await this.#onAnswer(message)
       case 'restart':
         this.#deps.log.info({ viewer: this.#joined?.viewer.id, reason: message.reason }, 'viewer restarts its media')
         this.#dropMedia()
@@ -141,11 +143,11 @@ export class ViewerSession {
       case 'cap-bitrate':
         return this.#joined?.room.capBitrate(this.#joined.viewer, message)
       default:
-        this.#ask(message)
+        this.#forwardToRoom(message)
     }
   }
 
-  async #hello(hello: Hello): Promise<void> {
+  async #onHello(hello: Hello): Promise<void> {
     if (hello.version !== SIGNALING_VERSION) {
       throw new NestriError('ERR_PROTOCOL_VERSION', { version: hello.version, supported: SIGNALING_VERSION })
     }
@@ -155,14 +157,14 @@ export class ViewerSession {
     if (hello.originOnly === true && this.#deps.registry.carried(grant.room) === undefined)
       throw new NestriError('ERR_ROOM_MOVED', { room: grant.room })
     const viewer = this.#asRoomViewer(grant, hello)
-    // `welcome` comes first; what the room sends while it takes the viewer in waits for it.
+    // `welcome` must be the first message, so buffer what the room sends while the viewer joins.
     const early: RelayToViewer[] = []
     let welcomed = false
     const roomViewer: RoomViewer = {
       ...viewer,
       send: (message) => {
         if (message.type === 'seats') this.#onSeats(message.seats.find(({ holder }) => holder === viewer.id)?.player)
-        if (this.#gate.onMessage(message)) viewer.mediaChanged()
+        if (this.#offerGate.onMessage(message)) viewer.mediaChanged()
         if (welcomed) viewer.send(message)
         else early.push(message)
       },
@@ -196,7 +198,7 @@ export class ViewerSession {
     }
   }
 
-  /** Who joined again elsewhere still needs the old picture until the new one is there. */
+  /** Ends the session. A viewer that has rejoined elsewhere keeps this video briefly, until its new video arrives. */
   #end(error: NestriError): void {
     const end = (): void => this.#socket.refuse(error, { final: true })
     if (error.code === 'ERR_SUPERSEDED') this.#timers.end = setTimeout(end, SUPERSEDED_GRACE_MS)
@@ -209,7 +211,7 @@ export class ViewerSession {
     this.#socket.refuse(error, { final: true })
   }
 
-  /** The media connection stays: what it shows is replaced when the room's media is there again. */
+  /** Follows the room to or from this relay. The media connection is kept, and later gets the room's new media. */
   #onMoved(room: ViewerRoom): void {
     if (this.#joined === undefined) return
     const { viewer } = this.#joined
@@ -226,8 +228,8 @@ export class ViewerSession {
     else this.#socket.send(message)
   }
 
-  /** What a viewer asks of the room; a refusal does not end the connection. */
-  #ask(message: SeatAction | Moderation | { type: 'wake' }): void {
+  /** Passes a viewer's request to the room. If it is refused, the viewer gets the error and stays connected. */
+  #forwardToRoom(message: SeatAction | Moderation | { type: 'wake' }): void {
     if (this.#joined === undefined) return
     const { grant, room, viewer } = this.#joined
     try {
@@ -257,21 +259,21 @@ export class ViewerSession {
     this.#socket.send({ type: 'resume-token', ...(await pass.tokens(room.seatOf(viewer.id), this.#player)) })
   }
 
-  /** Offers what the room sends at the moment; on a new transport where there is none. */
+  /** Sends an SDP offer for the room's current media, and opens a media connection first if necessary. */
   async #negotiate(): Promise<void> {
     const joined = this.#joined
     if (joined === undefined || this.#socket.closed) return
     const { source } = joined.room.media
-    if (source === undefined || source.closed || !this.#gate.admits(source, joined.viewer)) return
-    // A page never answers an offer that it cannot decode.
-    if (this.#awaiting !== undefined && isOtherFormat(this.#media, source)) this.#dropMedia(false)
+    if (source === undefined || source.closed || !this.#offerGate.admits(source, joined.viewer)) return
+    // A page never answers an offer that it cannot decode, so drop a pending offer if the format has changed.
+    if (this.#pendingOffer !== undefined && isOtherFormat(this.#media, source)) this.#dropMedia(false)
     await this.#offerSource(joined, source)
   }
 
   async #offerSource(joined: Joined, source: MediaSource): Promise<void> {
     const open = this.#media?.closed === false ? this.#media : undefined
-    if (this.#awaiting !== undefined && open !== undefined) {
-      this.#stale = true
+    if (this.#pendingOffer !== undefined && open !== undefined) {
+      this.#needsNewOffer = true
       return
     }
     if (open?.attached === source) return
@@ -281,13 +283,13 @@ export class ViewerSession {
     if (media !== undefined && (await attach(media, source))) this.#offer(media, fresh)
   }
 
-  /** What the viewer sees over `old` goes on until the second connection shows the new picture. */
+  /** Opens a new media connection. `old` stays open for CHANGE_OVER_MS, so that the video has no gap. */
   async #replaceMedia(joined: Joined, old: ViewerMedia | undefined): Promise<void> {
     await this.#openMedia(joined)
     if (old === undefined) return
     const timer = setTimeout(() => old.close(), CHANGE_OVER_MS)
     old.onClosed(() => clearTimeout(timer))
-    this.#old = old
+    this.#previousMedia = old
   }
 
   async #openMedia({ room, viewer, pass }: Joined): Promise<void> {
@@ -299,8 +301,8 @@ export class ViewerSession {
     this.#media = media
     pass.onOffer()
     this.#sections = []
-    this.#sessionId = String(Date.now())
-    this.#version = 0
+    this.#sdpSessionId = String(Date.now())
+    this.#sdpVersion = 0
     await media.setSeated(room.seatOf(viewer.id) !== undefined)
     room.addMedia(viewer, media)
     media.onEnd((reason) => this.#queue.add(() => this.#onMediaLost(media, reason)))
@@ -314,12 +316,12 @@ export class ViewerSession {
   #offer(media: ViewerMedia, fresh: boolean): void {
     this.#sections = nextSections(this.#sections, media)
     this.#negotiation++
-    this.#version++
-    this.#awaiting = this.#negotiation
+    this.#sdpVersion++
+    this.#pendingOffer = this.#negotiation
     const transport = filterCandidates(this.#deps.address, media.description)
     const sdp = writeViewerOffer({
-      sessionId: this.#sessionId,
-      version: this.#version,
+      sessionId: this.#sdpSessionId,
+      version: this.#sdpVersion,
       transport,
       sections: this.#sections,
       streams: 'apart',
@@ -330,17 +332,17 @@ export class ViewerSession {
     this.#timers.answer = setTimeout(() => this.#onConnectTimeout(media), CONNECT_TIMEOUT_MS)
   }
 
-  async #answer({ negotiation, sdp }: Extract<ViewerMessage, { type: 'answer' }>): Promise<void> {
+  async #onAnswer({ negotiation, sdp }: Extract<ViewerMessage, { type: 'answer' }>): Promise<void> {
     const media = this.#media
-    // An answer to an offer that a newer one replaced is late, not wrong.
-    if (negotiation !== this.#awaiting || media === undefined || media.closed) return
-    this.#awaiting = undefined
+    // Ignore the answer to a replaced offer. It is only late, so it is no protocol error.
+    if (negotiation !== this.#pendingOffer || media === undefined || media.closed) return
+    this.#pendingOffer = undefined
     if (media.connected) clearTimeout(this.#timers.answer)
     media.chooseSound(acceptsSurround(sdp) ? 'surround' : 'stereo')
     media.parity.isAccepted = acceptsParity(sdp)
     await media.accept(readViewerAnswer(sdp, this.#sections))
-    if (!this.#stale) return
-    this.#stale = false
+    if (!this.#needsNewOffer) return
+    this.#needsNewOffer = false
     await this.#negotiate()
   }
 
@@ -348,7 +350,7 @@ export class ViewerSession {
     if (this.#media !== media) return
     this.#deps.log.info({ viewer: this.#joined?.viewer.id, reason }, 'viewer media connection lost')
     this.#dropMedia()
-    // Whose place another connection of his has gets nothing new here: it would take that one's way for input.
+    // A superseded session gets no new media connection, which would take the input away from its successor.
     if (this.#timers.end === undefined) await this.#negotiate()
   }
 
@@ -360,15 +362,15 @@ export class ViewerSession {
     })
   }
 
-  /** Closes the newest connection. An older one goes on for its time: it may be all that the viewer sees. */
+  /** Closes the current media connection. The previous one stays open, because it may carry the only video. */
   #dropMedia(hasFailed = true): void {
     if (this.#media !== undefined && hasFailed)
-      this.#joined?.pass.onMedia(this.#awaiting === undefined ? 'unreachable' : 'unanswered')
+      this.#joined?.pass.onMedia(this.#pendingOffer === undefined ? 'unreachable' : 'unanswered')
     clearTimeout(this.#timers.answer)
     this.#media?.close()
     this.#media = undefined
-    this.#awaiting = undefined
-    this.#stale = false
+    this.#pendingOffer = undefined
+    this.#needsNewOffer = false
   }
 
   #onError(error: unknown): void {
@@ -378,7 +380,7 @@ export class ViewerSession {
       this.#socket.refuse(error, draining ? { final: false, closeCode: CLOSE.goingAway } : { final: true })
       return
     }
-    // A worker that died under a step is no fault of ours: its transports say so and the viewer starts over.
+    // If a media worker died during this step, its closed transport already triggers a new connection.
     if (this.#media?.closed === true) return
     this.#deps.log.error({ err: error, viewer: this.#joined?.viewer.id }, 'viewer session failed: internal error')
     this.#socket.refuse(new NestriError('ERR_INTERNAL'), { final: false, closeCode: CLOSE.tryAgain })
@@ -390,7 +392,7 @@ export class ViewerSession {
     clearInterval(this.#timers.resume)
     clearTimeout(this.#timers.end)
     this.#move.drop()
-    this.#old?.close()
+    this.#previousMedia?.close()
     this.#dropMedia()
     if (this.#joined !== undefined) this.#joined.room.leave(this.#joined.viewer, end)
   }
