@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The runner: one room's desktop, sound server, streamer and game as supervised processes. Reads environment variables and
-// nothing else; tells its steps as JSON lines on standard output and logs on standard error. With `--doctor` it examines the
-// machine instead.
+// The runner's entry point. It runs one room's desktop, sound server, streamer and game as supervised processes. Its
+// settings come only from environment variables. It reports its steps as JSON lines on standard output, and logs to
+// standard error. `--doctor`, `--try-desktop` and `--try-room` test the machine instead.
+// To follow a room, continue with run-runner.ts, room.ts, steps/supervisor.ts and steps/plan.ts.
 
 import { stopOptimizing } from '@nestri/runtime'
 import { StreamHost } from '../stream/stream-host.ts'
@@ -10,7 +11,7 @@ import { runRunner } from './run-runner.ts'
 
 stopOptimizing()
 const args = process.argv.slice(2)
-// The doctor's parts are loaded late, so that they add nothing to a room's memory.
+// The test modes are imported on demand, so that their code takes no memory in a running room.
 if (args.includes('--doctor')) {
   await (await import('../doctor/run-doctor.ts')).runDoctor(args)
 } else if (args.includes('--try-desktop')) {

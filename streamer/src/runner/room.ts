@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs one room: works out which steps it has, gives them a private folder and a mark, and supervises them until the signal
-// aborts or the room cannot be.
+// Prepares one room's steps (desktop, sound server, streamer and game) and hands them to the supervisor. Their
+// processes share a private folder and a *mark*: a prefix of NESTRI_RUN_ID by which they can be found and killed.
 
 import { randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
@@ -60,26 +60,29 @@ import { prepareWindows } from './windows/launch.ts'
 import type { WindowsLaunch } from './windows/launch.ts'
 import { requireFreePrefix } from './windows/wine-prefix.ts'
 
+const MAX_RUN_ID_CHARS = 40
+const MARK_RANDOM_BYTES = 6
+
 export interface RoomOptions extends RunnerConfig {
-  /** Makes what streams a desktop. */
+  /** Creates the streamer, which captures the desktop and sends it to the relay. */
   openStream: OpenStream
-  /** For a stream that has an encoder process. */
+  /** Starts the encoder process ahead of the streamer. Undefined if the streamer needs none. */
   encoder?: EarlyEncoder | undefined
   onChange: (change: StepChange) => void
   /** Follows the game's health. */
   tracker: GameHealthTracker
-  /** For the doctor, which does not take the verdict of its pod. */
+  /** Ignores the result of the pod's own GPU trial. The doctor sets it. */
   repeatsTrial?: boolean
 }
 
 export type OpenStream = (config: StreamerConfig, onStatus: (status: StreamStatus) => void) => Stream
 
-/** Runs a room until the signal aborts or, with `onExit: end`, its game quits. Rejects with what made it impossible. */
+/** Runs a room until `signal` aborts or, with `onExit: end`, its game quits. Rejects if the room fails for good. */
 export async function runRoom(options: RoomOptions, { signal, stack, log }: App): Promise<void> {
   const { settings, env, temporary } = options
   for (const line of ignoredNames(env)) log.warn(line)
   const reporter = new GameReporter(options.tracker)
-  const report = onceReady(options.onChange)
+  const report = withoutRepeatedReady(options.onChange)
   const onChange = (change: StepChange): void => {
     reporter.onChange(change)
     report(change)
@@ -87,21 +90,24 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const parts = partsOf(settings)
   const given = await givenOffers(settings, env)
   const path = serviceEnv(env, { runId: '', folder: '' }, '')['PATH'] ?? ''
-  const runId = settings.runId === '' ? 'nestri-room' : settings.runId.slice(0, 40)
-  // Earlier incarnations of this very run; a run without a name cannot know its own.
+  const runId = settings.runId === '' ? 'nestri-room' : settings.runId.slice(0, MAX_RUN_ID_CHARS)
+  // Kill what an earlier runner with this run ID left behind. The default ID is shared, so it identifies nothing.
   if (settings.runId !== '') await killLeftovers(`${runId}-`, path)
-  const markId = `${runId}-${randomBytes(6).toString('hex')}`
-  // Taken first, so that it is released last.
+  const markId = `${runId}-${randomBytes(MARK_RANDOM_BYTES).toString('hex')}`
+  // Lock the home first, so that it is unlocked only after everything else has stopped.
   const home = stack.use(await takeHome({ settings, env, mark: markId, path, signal, onChange, log }))
-  // Named, so that the terminal shows its warnings.
+  // The launcher hides the runner's own warnings, but shows those of a logger with another name.
   const gpuLog = log.child({ name: 'gpu' })
-  const best = parts.desktop ? await chooseDesktop(settings, env, gpuLog) : { kinds: [], reason: '' }
+  const preferredDesktop = parts.desktop ? await chooseDesktop(settings, env, gpuLog) : { kinds: [], reason: '' }
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
   const mark: Mark = { runId: markId, folder: folder.path }
   if (parts.desktop) requireSockets()
-  // Before the card's trial, which starts desktops.
+  // The reaper cleans up if the runner is killed. It must start before the GPU trial, which already starts desktops.
   stack.use(startReaper(mark.runId, folder.path, path))
-  const room = { ...options, ...(await examineCard(options, { chosen: best, mark, onChange, signal, log: gpuLog })) }
+  const room = {
+    ...options,
+    ...(await examineCard(options, { chosen: preferredDesktop, mark, onChange, signal, log: gpuLog })),
+  }
   const { encoderEnv } = streamConfig({ ...room.env, ...home.env }, mark, {
     ...given,
     ...expectedOffers(room.chosen.kinds, mark.folder),
@@ -110,13 +116,13 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
     .use(options.encoder)
     ?.start({ env: encoderEnv, log: log.child({ name: 'streamer', room: settings.room, epoch: settings.epoch }) })
   const gamepads = stack.use(openGamepads(folder.path))
-  const opened = { ...room, gamepads, homeLost: home.lost }
-  const launch = parts.game ? stack.use(await launchOf(opened, mark, log)) : undefined
-  const made = { ...opened, env: { ...room.env, ...home.env }, onChange, launch }
-  const windows = stack.use(await windowsOf(made, mark, signal))
+  const withDevices = { ...room, gamepads, homeLost: home.lost }
+  const launch = parts.game ? stack.use(await prepareGameLaunch(withDevices, mark, log)) : undefined
+  const withLaunch = { ...withDevices, env: { ...room.env, ...home.env }, onChange, launch }
+  const windows = stack.use(await prepareWindowsGame(withLaunch, mark, signal))
   const startGame = (): void => supervisor.open('admission')
-  const all = makeSteps({ ...made, windows, startGame }, reporter, mark, log)
-  const steps = all.filter(({ id }) => id === 'streamer' || parts[id])
+  const allSteps = makeSteps({ ...withLaunch, windows, startGame }, reporter, mark, log)
+  const steps = allSteps.filter(({ id }) => id === 'streamer' || parts[id])
   requirePrograms(steps)
   if (windows === undefined) await requireFreePrefix(settings.launchCommand, gameEnv(env, mark, {}), signal)
   stack.defer(async () => await killMarked(mark.runId, path))
@@ -141,12 +147,12 @@ function serveGamepads(
   mark: Mark,
   runnerLog: App['log'],
 ): GamepadServer | undefined {
-  // Under a name of its own, because the launcher leaves the runner's warnings out.
+  // The launcher hides the runner's own warnings, but shows those of a logger with another name.
   const log = runnerLog.child({ name: 'gamepads' })
   if (reason !== '') log.warn(`players cannot use gamepads: ${reason}`)
   const byKernel = wantsKernelGamepads(settings, env)
   const { game } = partsOf(settings)
-  // Programs that we did not start see only the kernel's gamepads.
+  // Without a game of ours, only kernel gamepads are of use, because other programs do not preload our library.
   if (ofStream.gamepads === undefined || !(game || byKernel)) return undefined
   const hasUnmappedSeat = gamepadBindings(settings.gamepadMapping).some((bindings) => bindings.length === 0)
   return startGamepadServer({
@@ -154,24 +160,24 @@ function serveGamepads(
     folder,
     atStart: game && hasUnmappedSeat ? settings.gamepads : 0,
     byKernel,
-    // Marks match by prefix, so this name must not begin with `game`.
+    // Marks match by prefix, so a name that begins with `game` would be taken for one of the game's processes.
     env: serviceEnv(env, mark, 'pads'),
     log,
   })
 }
 
-async function launchOf(
+async function prepareGameLaunch(
   { settings, env, gamepads, chosen, homeLost }: RunnerConfig & Pick<StepOptions, 'gamepads' | 'chosen' | 'homeLost'>,
   mark: Mark,
   runnerLog: App['log'],
 ): Promise<Launch> {
-  // Named, like that of the gamepads, so that the terminal shows its warnings.
+  // The logger gets its own name, so that the launcher shows its warnings.
   const log = runnerLog.child({ name: settings.flavor })
   return await prepareLaunch({
     settings,
     gameEnv: gameEnv(env, mark, {}),
     serviceEnv: serviceEnv(env, mark, 'bus'),
-    // A Flatpak's command is fixed before the desktop starts. The library does nothing if a GPU draws after all.
+    // A Flatpak's command is fixed before the renderer is known. Preloading this library is harmless if a GPU draws.
     gamepadEnv: chosen.gpu === undefined ? withDrawingLibrary(gamepads.env, gamepads.env) : gamepads.env,
     folder: mark.folder,
     gpu: chosen.gpu,
@@ -180,7 +186,7 @@ async function launchOf(
   })
 }
 
-async function windowsOf(
+async function prepareWindowsGame(
   { settings, env, chosen, homeLost }: Pick<StepOptions, 'settings' | 'env' | 'chosen' | 'homeLost'>,
   mark: Mark,
   signal: AbortSignal,
@@ -202,8 +208,8 @@ async function windowsOf(
   })
 }
 
-/** Tells that a step is ready once: the streamer says so itself, each time that its relay is back. */
-function onceReady(onChange: RoomOptions['onChange']): RoomOptions['onChange'] {
+/** Drops a step's repeated `ready` reports. The streamer sends one each time that it reconnects to the relay. */
+function withoutRepeatedReady(onChange: RoomOptions['onChange']): RoomOptions['onChange'] {
   const reported = new Map<StepId, StepStatus>()
   return (change) => {
     const { step, state } = change
@@ -213,7 +219,7 @@ function onceReady(onChange: RoomOptions['onChange']): RoomOptions['onChange'] {
   }
 }
 
-/** A sentence for each variable of a predecessor that is set and changes nothing here. */
+/** Returns a warning for each variable in `env` that an earlier streamer read and this one ignores. */
 export function ignoredNames(env: Environment): string[] {
   return IGNORED_STREAMER_NAMES.filter((name) => (env[name] ?? '') !== '').map(
     (name) => `${name} has no effect here; docs/configuration.md lists the variables that have one`,
@@ -221,17 +227,17 @@ export function ignoredNames(env: Environment): string[] {
 }
 
 /**
- * The sound server that is wanted, or the other one where only that is installed; then it is told. What programs play by ALSA
- * comes to either, by a plugin of ALSA's.
+ * Returns the configured sound server, or the other one if only that is installed. It warns if that overrides an
+ * explicit choice. Games that use ALSA reach either server through an ALSA plugin.
  */
-function soundServerOf({ audioCaptureMethod }: StreamSettings, path: string, log: App['log']): SoundServer {
+function chooseSoundServer({ audioCaptureMethod }: StreamSettings, path: string, log: App['log']): SoundServer {
   const wanted = audioCaptureMethod === 'pipewire' ? 'pipewire' : 'pulseaudio'
   const taken = takeSoundServer(wanted, (program) => findProgram(program, path) !== undefined)
   if (taken !== wanted && audioCaptureMethod === wanted) log.warn(otherSoundServer(wanted, taken))
   return taken
 }
 
-/** Which processes a room has. Pure. */
+/** Returns which of desktop, sound server and game the runner must start for these settings. */
 export function partsOf(settings: StreamSettings): RoomParts {
   const { capture, launchCommand, audioCaptureMethod } = settings
   return {
@@ -241,12 +247,12 @@ export function partsOf(settings: StreamSettings): RoomParts {
   }
 }
 
-/** What draws the room, as far as it is known. */
-function ofDesktop(screen: SharedScreen, drawing?: Drawing, gpu?: DrawingGpu): Partial<StreamerConfig> {
+/** The streamer's settings that depend on the renderer and the GPU, as far as those are known yet. */
+function desktopConfig(screen: SharedScreen, drawing?: Drawing, gpu?: DrawingGpu): Partial<StreamerConfig> {
   return { ...(drawing === undefined ? {} : { ...drawing, screen }), ...(gpu === undefined ? {} : { gpu }) }
 }
 
-function ofGame({ settings, env, windows }: StepOptions, mark: Mark, drawing?: Drawing): Partial<StreamerConfig> {
+function gameConfig({ settings, env, windows }: StepOptions, mark: Mark, drawing?: Drawing): Partial<StreamerConfig> {
   if (!partsOf(settings).game) return {}
   const load = new GameLoad(gameEnv(env, mark, {})['NESTRI_RUN_ID'] ?? 'none', drawing?.renderer !== 'software')
   const menuKey = retroArchMenuKey(settings.launchCommand, settings.flavor)
@@ -262,7 +268,7 @@ interface StepOptions extends RoomOptions, Examined {
   launch: Launch | undefined
   windows: WindowsLaunch | undefined
   homeLost: AbortSignal
-  /** Lets the game start as soon as its desktop and sound are there. */
+  /** Opens the `admission` gate, so that the game starts once its desktop and sound server are ready. */
   startGame: () => void
 }
 
@@ -292,24 +298,24 @@ function gameOptions(
   }
 }
 
-/** What the stream shares with the other steps. */
-interface Shared {
+/** The objects that the streamer's step shares with the other steps. */
+interface SharedParts {
   reporter: GameReporter
   pauser: GamePauser | undefined
   emulatorRequests: EmulatorRequests
   screen: SharedScreen
-  /** Known when the desktop is ready. */
+  /** Returns how the desktop renders. Undefined until the desktop is ready. */
   drawing: () => Drawing | undefined
 }
 
-function roomStreamStep(options: StepOptions, shared: Shared, mark: Mark, log: App['log']): Step {
+function roomStreamStep(options: StepOptions, shared: SharedParts, mark: Mark, log: App['log']): Step {
   const { settings, env, openStream, encoder, chosen, gamepads, onChange } = options
   const { reporter, pauser, emulatorRequests, screen, drawing } = shared
   let isFirst = true
   return streamStep({
     open: (offers, onStatus) => {
       const config = streamConfig(env, mark, offers)
-      // What cannot be asked for is told before anything is started.
+      // Called only to validate: it throws for impossible settings before the streamer starts.
       sessionRequest(config.settings, config.machine)
       config.onAudience = (audience) => {
         pauser?.setAudience(audience)
@@ -318,7 +324,7 @@ function roomStreamStep(options: StepOptions, shared: Shared, mark: Mark, log: A
       }
       config.onEmulatorRequest = emulatorRequests.take.bind(emulatorRequests)
       config.spawnEncoder = encoder && ((wanted) => encoder.take(wanted))
-      // A room that requires its encoder may well end for the lack of it, so its game waits for the video.
+      // Without an encoder fallback the room may still fail after admission, so its game waits for the first video.
       if (settings.encoderFallback === 'allow') config.onAdmitted = options.startGame
       config.setDesktopLayout = ownLayoutSwitcher(
         settings,
@@ -327,8 +333,8 @@ function roomStreamStep(options: StepOptions, shared: Shared, mark: Mark, log: A
         isFirst,
       )
       isFirst = false
-      const ofRoom = { ...ofDesktop(screen, drawing(), chosen.gpu), ...ofGame(options, mark, drawing()) }
-      return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...ofRoom }, onStatus)
+      const roomConfig = { ...desktopConfig(screen, drawing(), chosen.gpu), ...gameConfig(options, mark, drawing()) }
+      return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...roomConfig }, onStatus)
     },
     onState: (state, reason) => {
       if (state === 'connecting') {
@@ -363,13 +369,13 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
       onDisplay: (number) => noteDisplay(mark.folder, number),
       onRenderer: (name, reason, kind) => {
         drawing = drawingOf(chosen, name, reason, kind)
-        // For the log only: the launcher prints the reason that comes with the encoder.
+        // This is only for the log. The launcher shows users the same reason from the encoder's status.
         if (drawing.rendererReason !== undefined) log.warn(`the CPU draws the game: ${drawing.rendererReason}`)
       },
       log,
     }),
     audioStep({
-      method: soundServerOf(settings, serviceEnv(env, mark, 'audio')['PATH'] ?? '', log),
+      method: chooseSoundServer(settings, serviceEnv(env, mark, 'audio')['PATH'] ?? '', log),
       channels: settings.audioChannels,
       microphone: hasMicrophone(settings),
       folder: mark.folder,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The runner as a program, apart from what it streams with.
+// Runs a room as a program: reads the configuration, prints the steps, and writes why the room ended to the pod's
+// termination log. The caller supplies the streamer.
 
 import { GAME_QUIT_MESSAGE, TERMINATED_MESSAGE } from '@nestri/protocol'
 import { messageOf, runApp, formatExitMessage, standardOutput } from '@nestri/runtime'
@@ -15,26 +16,30 @@ import type { OpenStream, RoomOptions } from './room.ts'
 import { statusLine } from './steps/step-change.ts'
 import { withCrashes, withExitStatus, withGameOutput, writeTerminationLog } from './termination.ts'
 
-/** How long everything but the game may take to end, in ms: the steps' grace periods one after the other, and a little. */
-const CLOSE_MS = 3_000
+/** The time that a shutdown allows for all steps except the game: the sum of their grace periods, plus a margin. */
+const CLOSE_DEADLINE_MS = 3_000
 
 interface RunnerOptions {
   encoder?: EarlyEncoder
-  /** Arguments of the program. It uses none, but an image's CMD arrives here. */
+  /** The command line. The runner only warns about it, because an image's CMD arrives here and starts no game. */
   args?: readonly string[]
 }
 
-/** Runs until it is told to end or the room cannot be; sets the exit status and ends the process. */
+/**
+ * Runs the room until the process is told to stop, the room ends with its game, or the room fails. Then it exits the
+ * process with the matching status.
+ */
 export async function runRunner(
-  makeOpener: (log: Logger) => OpenStream,
+  makeStreamOpener: (log: Logger) => OpenStream,
   { encoder, args = [] }: RunnerOptions = {},
 ): Promise<void> {
+  // An error in the configuration is thrown later, inside runApp, so that it reaches the termination log too.
   let config: RunnerConfig | undefined
-  let problem: unknown
+  let configError: unknown
   try {
     config = readConfig()
   } catch (error) {
-    problem = error
+    configError = error
   }
   const {
     debug = false,
@@ -54,21 +59,24 @@ export async function runRunner(
       name: 'runner',
       logLevel: debug || verbose ? 'debug' : 'info',
       endWithParent: parentStdin,
-      closeDeadlineMs: CLOSE_MS + (launchCommand.length === 0 ? 0 : gameGraceMs(graceSeconds)),
+      closeDeadlineMs: CLOSE_DEADLINE_MS + (launchCommand.length === 0 ? 0 : gameGraceMs(graceSeconds)),
     },
     async (app) => {
       try {
-        if (config === undefined) throw problem
+        if (config === undefined) throw configError
         if (args.length > 0)
           app.log.warn({ args }, 'the runner ignores its arguments; name the game in NESTRI_LAUNCH_CMD')
-        await runRoom({ ...withGameLayout(config), openStream: makeOpener(app.log), encoder, onChange, tracker }, app)
+        await runRoom(
+          { ...withGameLayout(config), openStream: makeStreamOpener(app.log), encoder, onChange, tracker },
+          app,
+        )
       } catch (error) {
-        const lastWords = withCrashes(formatExitMessage(error), tracker.health.crashes)
-        if (!app.signal.aborted) writeTerminationLog(terminationLog(), withGameOutput(lastWords, gameOutput))
+        const exitMessage = withCrashes(formatExitMessage(error), tracker.health.crashes)
+        if (!app.signal.aborted) writeTerminationLog(terminationLog(), withGameOutput(exitMessage, gameOutput))
         throw withExitStatus(error)
       }
-      const why = app.signal.aborted ? `${TERMINATED_MESSAGE}: ${messageOf(app.signal.reason)}` : GAME_QUIT_MESSAGE
-      writeTerminationLog(terminationLog(), why)
+      const reason = app.signal.aborted ? `${TERMINATED_MESSAGE}: ${messageOf(app.signal.reason)}` : GAME_QUIT_MESSAGE
+      writeTerminationLog(terminationLog(), reason)
     },
   )
 }

@@ -4,22 +4,23 @@
 
 import { restartAfter } from '@nestri/runtime'
 
+/** A step is one supervised part of a room, with its processes. */
 export type StepId = 'desktop' | 'audio' | 'streamer' | 'game'
 
 /**
- * What a step may wait for, apart from other steps. A gate stays open once it is.
- * - `gamepads`: their server listens, and has plugged in the first ones.
- * - `admission`: the relay has taken this runner, so it is neither refused nor superseded.
+ * A precondition of a step that is not another step. Once a gate is open, it stays open.
+ * - `gamepads`: the gamepad server listens, and has plugged in the initial gamepads.
+ * - `admission`: the relay has accepted this runner, so it was neither refused nor replaced by a newer one.
  */
 export type Gate = 'gamepads' | 'admission'
 
 export interface StepRule {
   id: StepId
-  /** Steps that must be ready while this one runs: when one of them is replaced, this one is replaced too. */
+  /** The steps that must be ready while this one runs. If one of them restarts, this one restarts too. */
   needs: readonly StepId[]
   /** Gates that must be open before it starts. */
   after: readonly Gate[]
-  /** Once it has been ready, the room ends with it. */
+  /** Whether the room ends when this step exits after it was ready. */
   endsRoom: boolean
 }
 
@@ -30,13 +31,13 @@ export interface RoomParts {
   game: boolean
 }
 
-/** The steps of a room. Each starts as soon as it can, and they end in the opposite order. */
+/** Returns the rules for a room's steps, in start order. Each step starts as soon as it can; they stop in reverse. */
 export function roomRules(parts: RoomParts, onExit: 'restart' | 'end' = 'restart'): StepRule[] {
   const all: Omit<StepRule, 'endsRoom'>[] = [
     { id: 'desktop', needs: [], after: [] },
     { id: 'audio', needs: [], after: [] },
     { id: 'streamer', needs: ['desktop', 'audio'], after: ['gamepads'] },
-    // The encoder may come and go under a running game.
+    // The game does not need the streamer, so that it keeps running while the streamer restarts.
     { id: 'game', needs: ['desktop', 'audio'], after: ['gamepads', 'admission'] },
   ]
   const exists = (id: StepId): boolean => id === 'streamer' || parts[id]
@@ -50,7 +51,7 @@ export function roomRules(parts: RoomParts, onExit: 'restart' | 'end' = 'restart
     }))
 }
 
-/** `failures` counts the ends in a row that nobody asked for and that came early. */
+/** The state of one step. `failures` counts its consecutive unrequested exits soon after a start. */
 export type StepState =
   | { kind: 'waiting'; failures: number }
   | { kind: 'starting'; failures: number }
@@ -72,20 +73,20 @@ export type RoomEvent =
   | { type: 'begin' }
   | { type: 'ready'; step: StepId }
   | { type: 'open'; gate: Gate }
-  /** The step's process is gone and cleaned up after. */
+  /** The step's processes have exited, and their files are removed. */
   | ({ type: 'ended'; step: StepId } & EndInfo)
-  /** Time has passed. */
+  /** The time from `nextTickMs` has come, so a retry may be due. */
   | { type: 'tick' }
   | { type: 'end' }
 
 export interface EndInfo {
-  /** Starting it again is of no use. */
+  /** Whether a restart would fail in the same way. */
   fatal: boolean
-  /** It ended by itself with status 0. */
+  /** Whether the step exited by itself with status 0. */
   inOrder: boolean
-  /** It has done its work, as an installer does, however soon. The room ends with it. */
+  /** Whether the step has finished its work, as an installer does. The room then ends, however short the run was. */
   isDone?: boolean | undefined
-  /** A step that it found gone, although that one's processes live. */
+  /** Another step that this one could not reach, although its processes still run. That step is restarted. */
   lacks?: StepId | undefined
 }
 
@@ -94,11 +95,11 @@ export type RoomEffect =
   | { type: 'stop'; step: StepId }
   /** The step is tried again after `waitMs`. */
   | { type: 'retry'; step: StepId; waitMs: number }
-  /** The room cannot be: it ends. */
+  /** The step has failed for good, so the room ends with an error. */
   | { type: 'give-up'; step: StepId }
   /** The game was quit, and the room ends with it. */
   | { type: 'finish'; step: StepId }
-  /** Everything has ended. */
+  /** All steps have stopped. */
   | { type: 'done' }
 
 export interface Transition {
@@ -106,24 +107,25 @@ export interface Transition {
   effects: RoomEffect[]
 }
 
-/** When a step is repeated; its runs count from when it was ready. */
+/** The backoff between restarts of a step. A run that stays ready for `goodRunMs` resets it. */
 export const STEP_RESTARTS = { baseMs: 500, maxMs: 30_000, goodRunMs: 60_000 }
-/** A game that was there this long and ended in order was quit by its player, or is over: it comes back at once. */
+/** A game that exits with status 0 after at least this long counts as quit by its player, not as failed. */
 export const PLAYED_MS = 2_000
-/** Failures in a row of a step that never worked, after which nothing else is to be expected. */
+/** The room gives up on a step that has never been ready after this many consecutive failures. */
 export const MAX_EARLY_FAILURES = 5
-/** The same for a game that the room ends with, as in a library: its player waits at a loading screen meanwhile. */
+/** The lower limit for a game whose exit ends the room, as in a library, because its player is waiting meanwhile. */
 const MAX_FAILED_GAME_STARTS = 3
 
+/** Returns the state before the start: every step waits, and every gate is closed. */
 export function initialState(rules: readonly StepRule[]): RoomState {
   const steps = Object.fromEntries(rules.map(({ id }) => [id, { kind: 'waiting', failures: 0 }]))
   return { rules, steps, everReady: [], openGates: [], ending: false }
 }
 
 /**
- * What follows from an event.
- * @param nowMs monotonic time
- * @param random a number in [0, 1), spreads the waits
+ * Applies an event, and returns the new state with the effects to execute, in order.
+ * @param nowMs the monotonic time
+ * @param random a number in [0, 1) that adds jitter to the backoff
  */
 export function next(state: RoomState, event: RoomEvent, nowMs: number, random: number): Transition {
   const applied = apply(state, event, nowMs, random)
@@ -131,7 +133,7 @@ export function next(state: RoomState, event: RoomEvent, nowMs: number, random: 
   return { state: settled.state, effects: [...applied.effects, ...settled.effects] }
 }
 
-/** When the next tick is due, in monotonic ms; undefined = only events move the room. */
+/** Returns when the next `tick` event is due, in monotonic ms. Undefined if no retry is pending. */
 export function nextTickMs(state: RoomState): number | undefined {
   const times = Object.values(state.steps).flatMap((step) => (step.kind === 'backoff' ? [step.untilMs] : []))
   return times.length === 0 || state.ending ? undefined : Math.min(...times)
@@ -147,20 +149,21 @@ function apply(state: RoomState, event: RoomEvent, nowMs: number, random: number
     case 'open':
       return { state: { ...state, openGates: [...new Set([...state.openGates, event.gate])] }, effects: [] }
     case 'ready':
-      return { state: becameReady(state, event.step, nowMs), effects: [] }
+      return { state: applyReady(state, event.step, nowMs), effects: [] }
     case 'ended':
-      return replaceLacking(ended(state, event, nowMs, random), event.lacks)
+      return restartUnreachable(applyExit(state, event, nowMs, random), event.lacks)
   }
 }
 
-function becameReady(state: RoomState, id: StepId, nowMs: number): RoomState {
+function applyReady(state: RoomState, id: StepId, nowMs: number): RoomState {
   const step = state.steps[id]
   if (step?.kind !== 'starting') return state
   const everReady = state.everReady.includes(id) ? state.everReady : [...state.everReady, id]
   return { ...withStep(state, id, { kind: 'ready', failures: step.failures, sinceMs: nowMs }), everReady }
 }
 
-function ended(
+/** Decides what follows a step's exit: a restart, at once or after a backoff, or the end of the room. */
+function applyExit(
   state: RoomState,
   { step: id, fatal, inOrder, isDone, lacks }: { step: StepId } & EndInfo,
   nowMs: number,
@@ -169,7 +172,7 @@ function ended(
   const step = state.steps[id]
   if (step === undefined || step.kind === 'stopped') return { state, effects: [] }
   if (state.ending) return { state: withStep(state, id, { kind: 'stopped' }), effects: [] }
-  // Asked for, because something that it needs was replaced.
+  // The stop was requested, so it is no failure. The step starts again once its dependencies are ready.
   if (step.kind === 'stopping') {
     return { state: withStep(state, id, { kind: 'waiting', failures: step.failures }), effects: [] }
   }
@@ -184,13 +187,13 @@ function ended(
     }
   }
   const { earlyEnds: failures, waitMs } = restartAfter({ ranMs, earlyEnds: step.failures }, STEP_RESTARTS, random)
-  if (fatal || cannotStart(state, id, failures)) return endRoom(state, 'give-up', id)
+  if (fatal || isOutOfAttempts(state, id, failures)) return endRoom(state, 'give-up', id)
   const waiting = withStep(state, id, { kind: 'backoff', failures, untilMs: nowMs + waitMs })
-  const fallen = stopDependants(waiting, id)
-  return { state: fallen.state, effects: [{ type: 'retry', step: id, waitMs }, ...fallen.effects] }
+  const stopped = stopDependants(waiting, id)
+  return { state: stopped.state, effects: [{ type: 'retry', step: id, waitMs }, ...stopped.effects] }
 }
 
-function cannotStart({ rules, everReady }: RoomState, id: StepId, failures: number): boolean {
+function isOutOfAttempts({ rules, everReady }: RoomState, id: StepId, failures: number): boolean {
   const limit = rules.some((rule) => rule.id === id && rule.endsRoom) ? MAX_FAILED_GAME_STARTS : MAX_EARLY_FAILURES
   return failures >= limit && !everReady.includes(id)
 }
@@ -203,12 +206,12 @@ function endRoom(state: RoomState, type: 'finish' | 'give-up', step: StepId): Tr
   return { state: { ...withStep(state, step, { kind: 'stopped' }), ending: true }, effects: [{ type, step }] }
 }
 
-/** Stops a step that lives and cannot be reached, with all that need it: they start again after it. */
-function replaceLacking({ state, effects }: Transition, id: StepId | undefined): Transition {
+/** Stops a step that still runs but is unreachable, and the steps that depend on it. All of them then restart. */
+function restartUnreachable({ state, effects }: Transition, id: StepId | undefined): Transition {
   const step = id === undefined ? undefined : state.steps[id]
   if (id === undefined || step?.kind !== 'ready' || state.ending) return { state, effects }
-  const fallen = stopDependants(withStep(state, id, { kind: 'stopping', failures: step.failures }), id)
-  return { state: fallen.state, effects: [...effects, ...fallen.effects, { type: 'stop', step: id }] }
+  const stopped = stopDependants(withStep(state, id, { kind: 'stopping', failures: step.failures }), id)
+  return { state: stopped.state, effects: [...effects, ...stopped.effects, { type: 'stop', step: id }] }
 }
 
 function stopDependants(state: RoomState, id: StepId): Transition {
@@ -223,22 +226,22 @@ function stopDependants(state: RoomState, id: StepId): Transition {
   return { state: result, effects }
 }
 
-/** Starts every step whose turn it is. */
+/** Starts every step that is waiting, or whose backoff is over, if `canStart` allows it. */
 function startWaiting(state: RoomState, nowMs: number): Transition {
   const effects: RoomEffect[] = []
   let result = state
   for (const rule of state.rules) {
     const step = result.steps[rule.id]
     const isDue = step?.kind === 'waiting' || (step?.kind === 'backoff' && step.untilMs <= nowMs)
-    if (!isDue || !isFree(result, rule)) continue
+    if (!isDue || !canStart(result, rule)) continue
     result = withStep(result, rule.id, { kind: 'starting', failures: step.failures })
     effects.push({ type: 'start', step: rule.id })
   }
   return { state: result, effects }
 }
 
-/** What it needs is there, its gates are open, and nothing that fell with it is still running. */
-function isFree(state: RoomState, rule: StepRule): boolean {
+/** Whether the step's dependencies are ready, its gates are open, and no step that depends on it still runs. */
+function canStart(state: RoomState, rule: StepRule): boolean {
   const isRunning = (id: StepId): boolean =>
     ['starting', 'ready', 'stopping'].includes(state.steps[id]?.kind ?? 'stopped')
   return (
@@ -248,7 +251,7 @@ function isFree(state: RoomState, rule: StepRule): boolean {
   )
 }
 
-/** Ends the steps one by one, the last one first. */
+/** Stops the last step that still runs, so that steps stop one at a time. Emits `done` when none is left. */
 function stopLast(state: RoomState): Transition {
   let result = state
   for (const { id } of state.rules.toReversed()) {

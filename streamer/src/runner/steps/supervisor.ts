@@ -13,7 +13,7 @@ import type { Offers, RunningStep, Step, StepEnd } from './step.ts'
 export interface SupervisorOptions {
   rules: readonly StepRule[]
   steps: readonly Step[]
-  /** What steps offer that are not ours to start, e.g. the DISPLAY of an existing desktop. */
+  /** Variables that every step gets from outside the room, such as the DISPLAY of an existing desktop. */
   given: Offers
   onChange: (change: StepChange) => void
   log: Logger
@@ -21,43 +21,45 @@ export interface SupervisorOptions {
   random?: () => number
 }
 
+/** Runs the steps of a room. It passes every event to `next` of plan.ts, and executes the effects that it returns. */
 export class Supervisor implements AsyncDisposable {
-  /** Rejects when the room is given up, and resolves when it ends with its game. */
+  /** Resolves when the room ends with its game. Rejects when a step has failed for good. */
   readonly ended: Promise<void>
   readonly #options: Required<SupervisorOptions>
   readonly #running = new Map<StepId, RunningStep>()
   readonly #offers = new Map<StepId, Offers>()
-  /** How each step ended last, for the sentence about giving it up. */
-  readonly #ends = new Map<StepId, StepEnd>()
-  readonly #end: PromiseWithResolvers<void> = Promise.withResolvers()
-  readonly #done: Promise<void>
-  readonly #finish: () => void
+  /** The last exit of each step, for the messages about retrying it or giving up. */
+  readonly #lastExits = new Map<StepId, StepEnd>()
+  readonly #outcome: PromiseWithResolvers<void> = Promise.withResolvers()
+  readonly #allStopped: Promise<void>
+  readonly #resolveAllStopped: () => void
   #state: RoomState
   #timer: NodeJS.Timeout | undefined
 
   constructor(options: SupervisorOptions) {
     this.#options = { clock: systemClock, random: Math.random, ...options }
     this.#state = initialState(options.rules)
-    this.ended = this.#end.promise
+    this.ended = this.#outcome.promise
     this.ended.catch(() => undefined)
     const done = Promise.withResolvers<void>()
-    this.#done = done.promise
-    this.#finish = done.resolve
+    this.#allStopped = done.promise
+    this.#resolveAllStopped = done.resolve
   }
 
-  /** Starts the steps that need nothing; the others follow. */
+  /** Starts the steps that have no dependencies. The others start as their dependencies become ready. */
   start(): void {
     this.#dispatch({ type: 'begin' })
   }
 
+  /** Opens a gate for good, and starts the steps that were waiting only for it. */
   open(gate: Gate): void {
     this.#dispatch({ type: 'open', gate })
   }
 
-  /** Ends all steps, the last one first. */
+  /** Stops all steps in reverse start order, and resolves once they have all exited. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#dispatch({ type: 'end' })
-    await this.#done
+    await this.#allStopped
     clearTimeout(this.#timer)
   }
 
@@ -88,30 +90,30 @@ export class Supervisor implements AsyncDisposable {
         break
       case 'finish':
         this.#options.onChange({ step: effect.step, state: 'ended', reason: 'has quit; the room ends', endsRoom: true })
-        this.#end.resolve()
+        this.#outcome.resolve()
         break
       case 'done':
-        this.#finish()
+        this.#resolveAllStopped()
         break
     }
   }
 
   #onRetry(step: StepId, waitMs: number): void {
-    const { reason = '', inOrder = false, output } = this.#ends.get(step) ?? {}
-    // A game that comes back without a wait was quit by its player: its last lines explain nothing.
+    const { reason = '', inOrder = false, output } = this.#lastExits.get(step) ?? {}
+    // A restart without a delay means that the player quit the game, so its last output shows no error.
     const shown = waitMs === 0 || output === undefined ? {} : { output }
     this.#options.log.warn({ step, reason, waitMs, ...shown }, 'step ended, starting it again')
     this.#options.onChange({ step, state: inOrder ? 'ended' : 'failed', reason, againInMs: waitMs, ...shown })
   }
 
   #giveUp(step: StepId): void {
-    const { reason = 'unknown', fatal, cause, output } = this.#ends.get(step) ?? {}
+    const { reason = 'unknown', fatal, cause, output } = this.#lastExits.get(step) ?? {}
     this.#options.onChange({ step, state: 'failed', reason, ...(output && { output }) })
     const program = this.#step(step)?.programs[0] ?? step
-    // A room's condition on a cluster shows only this sentence.
+    // On a cluster, the room's condition shows only this error, so add the last line of output unless it has one.
     const last = reason.includes(': ') ? undefined : output?.at(-1)
     const status = `${reason.replace(/^ended (with|by) /, '')}${last === undefined ? '' : `: ${last}`}`
-    this.#end.reject(fatal ?? cause ?? new NestriError('ERR_PROGRAM_EXIT', { program, status }))
+    this.#outcome.reject(fatal ?? cause ?? new NestriError('ERR_PROGRAM_EXIT', { program, status }))
   }
 
   #start(id: StepId): void {
@@ -140,11 +142,11 @@ export class Supervisor implements AsyncDisposable {
   }
 
   #onEnded(id: StepId, end: StepEnd): void {
-    const wasAsked = this.#state.steps[id]?.kind === 'stopping'
+    const wasStopRequested = this.#state.steps[id]?.kind === 'stopping'
     this.#running.delete(id)
     this.#offers.delete(id)
-    this.#ends.set(id, end)
-    if (wasAsked) this.#options.onChange({ step: id, state: 'stopped', reason: '' })
+    this.#lastExits.set(id, end)
+    if (wasStopRequested) this.#options.onChange({ step: id, state: 'stopped', reason: '' })
     const { inOrder, isDone, lacks } = end
     this.#dispatch({ type: 'ended', step: id, fatal: end.fatal !== undefined, inOrder, isDone, lacks })
   }
