@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The launcher behind `npm start`: a host with one room, or with a library. All wiring is here.
+// The entry point of the launcher, which `npm start` runs. It serves one room from a file, or a library from a folder.
+// start/ checks the input, host/ runs the relay, room/ runs a game, and library/ runs the portal.
 
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
@@ -27,20 +28,26 @@ import { GameQuit } from './terminal/game-quit.ts'
 import { openScreen } from './terminal/open-screen.ts'
 import { summary } from './terminal/summary.ts'
 
-/** Time for everything but the game to end, in ms. */
+/** The time that a shutdown allows for everything except the game, the router and the Moonlight gateway. */
 const CLOSE_MS = 4_700
-/** Time to close the router's ports. */
+/** Extra shutdown time to remove the port mappings from the router. */
 const ROUTER_CLOSE_MS = 5_000
-/** Time to withdraw the gateway's name and to end it. */
+/** Extra shutdown time to withdraw the Moonlight gateway's name from the network and to stop the gateway. */
 const GATEWAY_CLOSE_MS = 2_500
-/** npm forwards the Ctrl-C that the terminal has already sent us, late on a busy machine. That must not kill a game that saves. */
+/**
+ * A second Ctrl-C within this time counts as the first. npm forwards the signal that the terminal has already sent,
+ * late on a busy machine, and that copy must not kill a game that is saving.
+ */
 const NPM_SAME_SIGNAL_MS = 1_000
-/** Exit status after a second Ctrl-C (runApp). */
+/** The status with which runApp exits after a second Ctrl-C. */
 const EXIT_SECOND_SIGNAL = 130
+/** A public host uses consecutive ports for the page, for media and for the certificate's HTTP challenge. */
+const PUBLIC_PORT_COUNT = 3
 
 const config = readConfig()
 const screen = openScreen(config)
 
+// These are set during the start. The shutdown deadline at the end of this file depends on them.
 let openedHost: Host | undefined
 let internet: Internet | undefined
 let gatewayCloseMs = 0
@@ -54,9 +61,9 @@ async function main(app: App): Promise<void> {
   const unfinished = args.check ? undefined : unfinishedRestore(config.dataFolder)
   if (unfinished !== undefined) throw new ExitError(EXIT_CONFIG, `Nothing was started: ${unfinished}.`)
   if (args.relayFile !== undefined) args.relay = await readLineFile(resolve(config.workingFolder, args.relayFile))
-  // A wrong line is told before anything is built.
+  // Validate the relay key of `--relay` now, so that a wrong one is reported before anything starts.
   if (args.relay !== undefined) await readLine(args.relay, config.dataFolder)
-  // A library would otherwise report a wrong variable only when somebody presses Play.
+  // Validate the GPU_* variables now. A library would otherwise report a wrong one only when somebody presses Play.
   if (!args.withoutGpu) readCard(config.env)
   const folder = resolve(config.workingFolder, args.file ?? '')
   if (args.file && isLibrary(folder, args)) return await launchLibrary(app, args, folder)
@@ -73,7 +80,7 @@ async function main(app: App): Promise<void> {
     return
   }
   const quit = new GameQuit(room.room, args.display)
-  await launch(app.stack, {
+  await launchRoom(app.stack, {
     ...withPrograms(room, config, args),
     path: given.path,
     args,
@@ -84,7 +91,10 @@ async function main(app: App): Promise<void> {
   })
 }
 
-/** The folder of a service may be mounted later. */
+/**
+ * Whether `path` names a library's folder. A service's folder may be mounted later, so for a service a missing path
+ * also counts, unless it is named like a room file.
+ */
 function isLibrary(path: string, { service }: Arguments): boolean {
   return existsSync(`${path}/`) || (service && !existsSync(path) && !MANIFEST.test(path))
 }
@@ -96,7 +106,7 @@ async function openPresence({ stack, signal }: App, kind: 'room' | 'library', ar
 async function launchLibrary(app: App, args: Arguments, folder: string): Promise<void> {
   const { runLibrary } = await import('./library/run.ts')
   if (args.moonlight) gatewayCloseMs = GATEWAY_CLOSE_MS
-  // Accounts would mean nothing at a relay that admits everybody.
+  // Always require tokens, because a relay in open mode would let people bypass the library's accounts.
   config.env = { ...config.env, NESTRI_AUTH: 'token' }
   const open = async (conditions: Conditions): Promise<{ host: Host; internet: Internet | undefined }> => {
     const host = await openHost(app.stack, { args, conditions, signal: app.signal })
@@ -116,10 +126,10 @@ async function launchLibrary(app: App, args: Arguments, folder: string): Promise
   )
 }
 
-/** Runs the room until its signal aborts. */
-async function launch(stack: AsyncDisposableStack, given: RoomRunOptions): Promise<void> {
+/** Starts the host and a single room, and runs the room until its signal aborts or it ends. */
+async function launchRoom(stack: AsyncDisposableStack, given: RoomRunOptions): Promise<void> {
   const { args, room, quit, signal } = given
-  // First taken and last released: the next room that waits for this home may want the same ports.
+  // Lock the home first, so that it is unlocked last. A room that waits for this home may need the same ports.
   const run = stack.use(await makeRoomRun(given, config))
   await run.prepare()
   if (run.home !== undefined) screen.step(`home ${basename(run.home.folder)} is ${run.home.folder}`)
@@ -145,13 +155,14 @@ async function launch(stack: AsyncDisposableStack, given: RoomRunOptions): Promi
 }
 
 /**
- * A second Ctrl-C exits without disposing of anything. After any other exit the children shut down by themselves, so that
- * games can save.
+ * Calls `kill` if a second Ctrl-C ends the process, which skips the normal cleanup. After any other exit, the child
+ * processes shut down by themselves, so that games can save.
  */
 function onKill(kill: () => void): void {
   process.once('exit', (code) => code === EXIT_SECOND_SIGNAL && kill())
 }
 
+/** Opens the host for this machine or its LAN, for a relay elsewhere, or for the internet, as the arguments say. */
 async function openHost(
   stack: AsyncDisposableStack,
   { args, room, conditions, signal }: { args: Arguments; room?: string; conditions: Conditions; signal: AbortSignal },
@@ -163,14 +174,15 @@ async function openHost(
   const common = { args, config, screen, conditions, signal }
   const remote = args.relay === undefined ? undefined : await readLine(args.relay, config.dataFolder)
   if (!args.internet && args.publicUrl === undefined) {
-    // The links of a room in a terminal end with it, so they need no lasting name.
+    // Only a library or a service gets an mDNS name. The links of a room in a terminal expire when it ends anyway.
     const mdns = !args.withoutMdns && (room === undefined || args.service) ? { room } : undefined
-    return (openedHost = stack.use(await Host.open({ ...common, remote, mdns })))
+    openedHost = stack.use(await Host.open({ ...common, remote, mdns }))
+    return openedHost
   }
-  // No room can have the library's name.
+  // A room's name cannot contain an underscore, so `_library` never collides with one.
   const folder = join(config.dataFolder, 'internet', room ?? '_library')
-  // The router must know the ports before the relay starts.
-  const port = args.port === 0 ? await freePorts(3) : args.port
+  // Choose the ports now, because the router must forward them before the relay starts.
+  const port = args.port === 0 ? await freePorts(PUBLIC_PORT_COUNT) : args.port
   const host = stack.use(
     await Host.open({ ...common, args: { ...args, lan: args.internet, port }, publicFolder: folder }),
   )

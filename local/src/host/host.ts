@@ -31,19 +31,22 @@ import type { RunFolder } from '../process/run-folder.ts'
 import { superviseProgram } from '../process/supervise.ts'
 
 const READY_POLL_MS = 50
-/** If the relay takes longer to get ready, the reason is shown. */
+/** If the relay takes longer than this to become ready, the terminal shows why. */
 const WARN_AFTER_MS = 10_000
 const WATCH_RETRY_MS = 250
 const RELAY_GRACE_MS = 1_000
 const NETWORK_CHECK_MS = 5_000
 const FILES_CHECK_MS = 1_000
 const MEDIA_CHECK_MS = 15_000
-/** By the wall clock, so that a jump or a long sleep counts. */
+/**
+ * How often the certificates are checked and the run folder is touched. It is measured on the wall clock, so that both
+ * also happen right after a suspend or a clock change.
+ */
 const UPKEEP_MS = 60_000
 
 /**
- * Dispose of its rooms first. Disposing of the host ends the relay and removes the run folder. It emits `origins` when those
- * of its plan have changed.
+ * Runs the relay for this machine's rooms, or connects to one elsewhere. It emits `origins` when the addresses in
+ * `plan.origins` change. Disposing of it stops the relay and removes the run folder, so dispose of its rooms first.
  */
 export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposable {
   readonly input: HostParts['input']
@@ -53,7 +56,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
   readonly brought: BroughtCertificate | undefined
   /** Rejects when the relay cannot be kept running; never resolves. */
   readonly failed: Promise<never>
-  /** The longest time to save of the games that were started. The shutdown and the reaper wait that long at most. */
+  /** The longest grace period of all games started so far. The shutdown and the reaper wait at most this long. */
   gameGraceMs = 0
   /** The address or name at which friends reach this machine, if it is known. */
   publicAddress: string | undefined
@@ -65,7 +68,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
   readonly #relayWatch: RelayWatch
   readonly #checkFiles: () => void
   #relay: SupervisedProcess | undefined
-  #exposure = ''
+  #exposureJson = ''
 
   /**
    * Cleans up after launchers that died, and prepares everything that the relay needs.
@@ -78,7 +81,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     await using stack = new AsyncDisposableStack()
     const runId = ulid().toLowerCase()
     const folders = await makeRunFolder(runs, runId)
-    // Disposed last, so that it still cleans up if the launcher dies while it closes.
+    // The reaper cleans up after a launcher that dies. It stops last, so that it also covers a death during shutdown.
     stack.use(startReaper(runs, config.path))
     const run = { runId, folders: stack.use(folders), env: config.env }
     const parts = await (remote === undefined ? ownRelay(options, run) : remoteRelay(options, run, remote))
@@ -113,17 +116,17 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     this.#fail = reject
   }
 
-  /** For the addresses that the machine has now. */
+  /** The relay's environment and the origins of its links, for the machine's current addresses. */
   get plan(): Plan {
     return makePlan({ ...this.input, addresses: this.#network.hosts })
   }
 
-  /** SHA-256 of the self-signed certificate; undefined = HTTP, or the host has brought one. */
+  /** The SHA-256 of the self-signed certificate. Undefined with plain HTTP, or with the user's own certificate. */
   get fingerprint(): string | undefined {
     return this.brought === undefined ? this.#network.certificate?.fingerprint : undefined
   }
 
-  /** Tells the relay where friends reach it, and returns the origin of their links. Call it at each change. */
+  /** Tells the relay its public address, and returns the origin for friends' links. Call it whenever that changes. */
   async expose({ address, pagePort, mediaPort }: PublicAddress): Promise<string> {
     const { relay } = this.input
     this.publicAddress = address
@@ -134,13 +137,14 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
   }
 
   /**
-   * Starts the relay, and waits until it is ready or the signal aborts. From then on, the host heals itself. Call it once.
+   * Starts the relay, and waits until it is ready or the signal aborts. From then on, the host restarts a relay that
+   * exits or hangs, and follows changes of the network. Call it once.
    * @throws {NestriError} if the relay fails or takes too long
    */
   async start(signal: AbortSignal): Promise<void> {
     const { proxy, remote } = this.input
     if (proxy !== undefined) await this.#exposeBehindProxy(proxy.url, signal)
-    else if (this.#exposure === '') await this.#writeExposure({ addresses: [] })
+    else if (this.#exposureJson === '') await this.#writeExposure({ addresses: [] })
     await this.#followNetwork(signal)
     if (remote === undefined) await this.#startRelay(signal)
     if (signal.aborted) return
@@ -155,10 +159,12 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     ).catch(this.#fail)
   }
 
+  /** Writes the file from which the relay reads its public addresses, unless its content would stay the same. */
   async #writeExposure(exposure: object): Promise<void> {
-    const [{ exposureFile }, text] = [this.input, JSON.stringify(exposure)]
-    if (exposureFile !== undefined && text !== this.#exposure) await replaceFile(exposureFile, text)
-    this.#exposure = text
+    const { exposureFile } = this.input
+    const text = JSON.stringify(exposure)
+    if (exposureFile !== undefined && text !== this.#exposureJson) await replaceFile(exposureFile, text)
+    this.#exposureJson = text
   }
 
   async #exposeBehindProxy(url: string, signal: AbortSignal): Promise<void> {
@@ -169,19 +175,19 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     await this.#writeExposure({ addresses: [address], publicURL: new URL(url).origin })
     const check = async (): Promise<void> =>
       conditions.set('media', await mediaCondition(address, udpStart || mediaPort))
-    // A resolver that is away must not delay the start.
+    // Do not await the check, because an unreachable DNS server must not delay the start.
     void check().then(async () => await repeat(() => MEDIA_CHECK_MS, signal, check))
   }
 
   async #followNetwork(signal: AbortSignal): Promise<void> {
     let origins = this.plan.origins.join()
-    let upkeepUnixMs = Date.now()
+    let lastUpkeepUnixMs = Date.now()
     const check = async (): Promise<void> => {
       await this.#network.checkAddresses()
       if (origins !== this.plan.origins.join()) this.emit('origins')
       origins = this.plan.origins.join()
-      if (Math.abs(Date.now() - upkeepUnixMs) < UPKEEP_MS) return
-      upkeepUnixMs = Date.now()
+      if (Math.abs(Date.now() - lastUpkeepUnixMs) < UPKEEP_MS) return
+      lastUpkeepUnixMs = Date.now()
       await this.#network.checkCertificates()
       await touchRunFolder(this.#folders)
     }
@@ -214,7 +220,10 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     screen.step(`relay ready on ${this.plan.origin}`)
   }
 
-  /** Reports a room's state at every change until the signal aborts; undefined = the relay does not know the room. */
+  /**
+   * Calls `onChange` with the room's state at every change, until the signal aborts. The state is undefined while the
+   * relay does not know the room.
+   */
   async watchRoom(
     name: string,
     signal: AbortSignal,
@@ -224,13 +233,13 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     while (!signal.aborted) {
       await this.client
         .watchRooms({ signal, onRooms: ({ rooms, joins = [] }) => onChange(rooms.find(isOurs), joins.filter(isOurs)) })
-        // The relay's supervisor reports why it is gone, and restarts it.
+        // Ignore a lost connection: the relay's supervisor reports the cause and restarts the relay.
         .catch(() => undefined)
       await pause(WATCH_RETRY_MS, signal)
     }
   }
 
-  /** Call it before a game starts that may take this long to save. */
+  /** Raises `gameGraceMs` to at least `ms`. Call it before starting a game that may take that long to save. */
   allowGrace(ms: number): void {
     if (ms <= this.gameGraceMs) return
     this.#folders.setGrace(ms)

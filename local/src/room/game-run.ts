@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One run of a game on this machine, as a single room or as a library's session. It owns the home, the sandbox, the runner
-// and the game's time to save.
+// One run of a game on this machine, as a single room or as a library's session. It locks the home, opens the sandbox,
+// starts the runner, and gives the game time to save at the end.
 
 import { EventEmitter } from 'node:events'
 import { join } from 'node:path'
@@ -32,27 +32,27 @@ import { ensureWineTemplate, usesTemplate } from './wine-template.ts'
 
 export interface GameRunOptions {
   room: NestriRoom
-  /** A name that stays the same from run to run. */
+  /** An ID of the game that stays the same from run to run. It names the game's layer of changed files in the home. */
   game: string
-  /** A named home, a folder that is removed afterwards, or undefined for the user's own. */
+  /** A named home, a temporary folder that is removed afterwards, or undefined for the user's own home directory. */
   home: { name: string } | { scratchFolder: string } | undefined
-  /** Set for a library's session, before which a named home is copied. */
+  /** The portal's request for this room, if it is a library's session. A named home is then copied before the start. */
   wish?: Wish
-  /** Of a library's PC game. */
+  /** Identifies the game if it is a PC game of a library. */
   identity?: GameIdentity | undefined
-  /** A game in the user's own home gets no sandbox. */
+  /** Ignored if `home` is undefined: a game in the user's own home directory gets no sandbox. */
   sandbox: SandboxPolicy | undefined
   args: Arguments
   config: LaunchConfig
   screen: Screen
-  /** Ends the run. */
+  /** Aborting it ends the run. */
   signal: AbortSignal
 }
 
 interface Events {
-  /** Another room has the home. */
+  /** The run waits, because another room has locked the home. */
   wait: [message: string]
-  /** The game cannot save beside its files. */
+  /** The sandbox cannot let the game save into its own folder. */
   notice: [text: string]
   step: [change: StepChange]
   /** The relay has the room's video for the first time. */
@@ -66,9 +66,9 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
   sandbox: Sandbox | undefined
   readonly #options: GameRunOptions
   readonly #stack = new AsyncDisposableStack()
-  readonly #playing = new AsyncDisposableStack()
+  readonly #playStack = new AsyncDisposableStack()
   #runner: Runner | undefined
-  #identity: AdoptedHome | undefined
+  #adoptedHome: AdoptedHome | undefined
   #wasLive = false
   #savesEnv: Record<string, string> = {}
   #wineEnv: Record<string, string> = {}
@@ -79,7 +79,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
   }
 
   /**
-   * Waits for the home, and prepares the sandbox.
+   * Waits until the home is free and locks it. Also prepares Wine and the sandbox if the room uses them.
    * @throws {NestriError} ERR_SHARED_FOLDER; the signal's reason if it aborts
    */
   async prepare(): Promise<void> {
@@ -99,7 +99,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         ...sandbox,
         spec: room.spec,
         home: this.home.folder,
-        identity: this.#identity,
+        identity: this.#adoptedHome,
         layerFolder: join(this.home.layerFolder, game),
         isInLibrary: this.#options.wish !== undefined,
         wineTemplate,
@@ -123,23 +123,23 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     const gameGraceMs = hasGame ? room.spec.session.terminationGracePeriodSeconds * 1_000 : 0
     signal.throwIfAborted()
     host.allowGrace(gameGraceMs)
-    // The watchdog goes on while the game saves.
-    const { signal: stopped } = this.#playing.adopt(new AbortController(), (aborter) => aborter.abort())
+    // The sandbox's watchdog has its own stop signal, so that it still enforces the limits while the game saves.
+    const { signal: stopped } = this.#playStack.adopt(new AbortController(), (aborter) => aborter.abort())
     const end = Promise.withResolvers<void>()
-    // A trial that is cut short leaves no verdict, so the next start would fail in the same way.
-    let trialMs = 0
+    // A GPU trial extends the start timeout. An interrupted trial stores no result, so every start would time out.
+    let extraStartMs = 0
     const onBreach = ({ error, isUrgent }: Breach): void => {
       end.reject(error)
       if (isUrgent) this.kill()
     }
     if (sandbox !== undefined) watchSandbox(sandbox, { mark: `${runId}-`, signal: stopped, onBreach }).catch(end.reject)
-    this.#runner = this.#playing.use(
+    this.#runner = this.#playStack.use(
       startRunner(host, {
         room,
         uid,
         runId,
         home: this.home?.folder,
-        savesEnv: { ...this.#identity?.env, ...this.#savesEnv, ...this.#wineEnv },
+        savesEnv: { ...this.#adoptedHome?.env, ...this.#savesEnv, ...this.#wineEnv },
         sandbox,
         dataFolder: this.#options.config.dataFolder,
         args,
@@ -148,7 +148,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         wasLive: () => this.#wasLive,
         onStep: (change) => {
           this.emit('step', change)
-          if (change.detail === TRYING_GPU) trialMs = MAX_TRIAL_MS
+          if (change.detail === TRYING_GPU) extraStartMs = MAX_TRIAL_MS
           if (change.endsRoom === true) end.resolve()
         },
       }),
@@ -156,7 +156,11 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     const ended = Promise.race([end.promise, this.#runner.failed, untilAborted(signal)])
     const watch = new AbortController()
     try {
-      await withStartTimeout(Promise.race([ended, this.#untilLive(host, watch)]), 'the room is not live', () => trialMs)
+      await withStartTimeout(
+        Promise.race([ended, this.#untilLive(host, watch)]),
+        'the room is not live',
+        () => extraStartMs,
+      )
       await ended
     } finally {
       watch.abort()
@@ -165,7 +169,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
 
   /** Lets the game save, and ends the runner. The home stays locked. */
   async stop(): Promise<void> {
-    await this.#playing.disposeAsync()
+    await this.#playStack.disposeAsync()
   }
 
   /** Kills the runner without waiting. */
@@ -174,6 +178,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    // Releases the sandbox and the home after `stop`, even if that throws.
     await using _held = this.#stack
     await this.stop()
   }
@@ -192,7 +197,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     const { room, game, identity, wish, config, screen, signal } = this.#options
     const places = homePlaces(config.dataFolder, name)
     await recoverHome(places, signal)
-    this.#identity = await adoptHome(places, config.env, this.#options.sandbox && gameAccount(config.env))
+    this.#adoptedHome = await adoptHome(places, config.env, this.#options.sandbox && gameAccount(config.env))
     if (wish === undefined) return
     await claimLayer(places, { game, identity }, signal)
     const warning = await copyHome({ ...places, freeDisk: this.#options.args.limits['free-disk'] }, wish, signal)
@@ -215,7 +220,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         this.#wasLive = true
         this.emit('live', info)
         resolve()
-        // Each watch is a connection that gets the list of all rooms.
+        // Stop watching if nobody listens, because each watch is a connection that receives the list of all rooms.
         if (this.listenerCount('room') === 0) watch.abort()
       })
     })

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A single room: its game's run, its links, and the status lines that the user sees while it runs.
+// Runs a single room in the terminal: starts its game, prints its links, and prints status lines while it runs.
 
 import { isOpenToInternet } from '@nestri/cli'
 import type { Arguments } from '@nestri/cli'
@@ -26,9 +26,9 @@ import { statusLines } from '../terminal/status-lines.ts'
 
 export interface RoomRunOptions {
   room: NestriRoom
-  /** Of the room's file. */
+  /** The path of the room's file. */
   path: string
-  /** Shown below the links; sentences without a full stop. */
+  /** Notes to show below the links, as sentences without a full stop. */
   notes: readonly string[]
   args: Arguments
   screen: Screen
@@ -39,8 +39,8 @@ export interface RoomRunOptions {
 }
 
 /**
- * The run of the room's game, whose steps go to the terminal. A room on an existing display has no home, and one in a
- * sandbox always has one.
+ * Creates the GameRun of a single room, which prints its steps to the terminal. A room on an existing display gets no
+ * home folder. Any other room in a sandbox always gets one.
  * @throws {NestriError} ERR_NO_SANDBOX
  */
 export async function makeRoomRun(options: RoomRunOptions, config: LaunchConfig): Promise<GameRun> {
@@ -62,16 +62,17 @@ export async function makeRoomRun(options: RoomRunOptions, config: LaunchConfig)
     })
 }
 
-/** What the host should know about the sandbox of a prepared run; sentences without a full stop. */
+/** Returns the warnings about a prepared run's sandbox, as sentences without a full stop. */
 export function sandboxWarnings({ sandbox }: GameRun, args: Arguments): string[] {
   const isExposed = sandbox?.network === 'host' && (args.lan || isOpenToInternet(args))
   return [...(sandbox?.warnings ?? []), ...(isExposed ? [HOST_NETWORK_WARNING] : [])]
 }
 
 /**
- * Plays a prepared run. Shows the links once the room is live, and then its changes until it ends.
- * @param parts `host` must be started. `friends` is undefined if the links end with the run
- * @throws {NestriError} as `GameRun.play`, or if the relay cannot be kept running
+ * Starts a prepared run, and resolves when the room ends. It prints the links once the room is live, and then every
+ * change of its state.
+ * @param parts `host` must be started. `friends` keeps the short links of a room that is open to the internet
+ * @throws {NestriError} as `GameRun.play` does, or if the relay cannot be kept running
  */
 export async function playRoom(
   run: GameRun,
@@ -83,12 +84,12 @@ export async function playRoom(
   const graphics = new GraphicsReport(room.spec, { withoutGpu: args.withoutGpu, expectsGpu })
   const live = new Promise<RoomInfo>((resolve) => void run.once('live', resolve))
   let wasLive = false
-  let before: RoomInfo | undefined
+  let lastInfo: RoomInfo | undefined
   run.on('room', (after, joins) => {
     friends?.onJoins(joins)
     if (wasLive)
-      for (const line of [...statusLines(before, after), ...graphics.update(after?.encoder)]) screen.status(line)
-    before = after
+      for (const line of [...statusLines(lastInfo, after), ...graphics.update(after?.encoder)]) screen.status(line)
+    lastInfo = after
   })
   const ended = Promise.race([host.failed, run.play(host, { uid, runId: host.input.runId })])
   const info = await Promise.race([ended, live])
@@ -100,7 +101,7 @@ export async function playRoom(
   options.presence.ready({
     addresses: () => (friends?.links().player ?? host.plan.origins).map((link) => new URL('.', link).href),
     sessions: () =>
-      before !== undefined && before.players + before.spectators > 0
+      lastInfo !== undefined && lastInfo.players + lastInfo.spectators > 0
         ? [{ person: '', game: room.metadata.name, state: 'playing' }]
         : [],
     graphics: () => graphics.view,
@@ -109,6 +110,7 @@ export async function playRoom(
   await Promise.race([ended, friends?.follow(signal) ?? ended])
 }
 
+/** Prints the room's links now, and again whenever the machine's addresses change. */
 async function followTokenLinks(host: Host, options: RoomRunOptions): Promise<void> {
   const show = async (): Promise<void> => options.screen.links(await tokenLinks(host, options))
   await show()
@@ -121,7 +123,7 @@ async function followTokenLinks(host: Host, options: RoomRunOptions): Promise<vo
 async function tokenLinks(host: Host, { room, notes, args }: RoomRunOptions): Promise<ShownLinks> {
   const { plan, sign, fingerprint } = host
   const subject = { name: nameAtRelay(host.input, room), session: room.spec.session }
-  // Links end with the host's key. The expiry only limits those of a host that somebody forgot to stop.
+  // Links stop working when the launcher exits and its key is lost. The expiry matters only if it keeps running.
   const exp = expiry(Date.now(), INVITE_LIFETIME_SECONDS)
   const linksOf = async (role: Role): Promise<string[]> => {
     const token = await sign({ ...inviteClaims(subject, role), exp })

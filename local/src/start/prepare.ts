@@ -29,12 +29,14 @@ import { Trust } from '../sandbox/trust.ts'
 import { launchCommand } from '../terminal/summary.ts'
 
 const DEFAULT_FILE = 'examples/local-room.yaml'
-/** Four bytes are the longest character. */
+/** A character takes at most four bytes in UTF-8. */
 const MAX_FILE_BYTES = 4 * MAX_ROOM_FILE_CHARS
+/** Listening on a lower port needs a privilege. */
+const FIRST_UNPRIVILEGED_PORT = 1024
 
 /**
- * Reads the command line.
- * @throws {ExitError} 78 with what is wrong and the usage
+ * Parses the launcher's command line.
+ * @throws {ExitError} with status 78, the problem and the usage
  */
 export function readArguments(args: readonly string[]): Arguments {
   const parsed = parseArguments(args)
@@ -42,9 +44,9 @@ export function readArguments(args: readonly string[]): Arguments {
   throw new UsageError('start', parsed.problem)
 }
 
-/** A valid room and what this machine has to say about it. */
+/** A valid room, with the notes that the user should see about running it on this machine. */
 export interface RoomToRun {
-  /** The file as the user knows it. */
+  /** The file's name for messages, as the user typed it. */
   file: string
   room: NestriRoom
   notes: string[]
@@ -56,24 +58,25 @@ export interface LoadedRoom extends RoomToRun {
 }
 
 /**
- * Reads the room file.
- * @throws {ExitError} 78 with all problems
+ * Reads the room file, or the default example, and validates it against the CRD and for use without a cluster.
+ * @throws {ExitError} with status 78 and every problem
  */
 export function loadRoom(file: string | undefined, workingFolder: string, isSandboxed = false): LoadedRoom {
   const path = file === undefined ? join(ROOT, DEFAULT_FILE) : resolve(workingFolder, file)
   const shown = file ?? (relative(workingFolder, path) || path)
   const content = readBytes(path, shown)
   const read = readText(content)
-  if (!read.ok) throw wrongRoom(formatRoomProblems(shown, [read.problem]), 1)
+  if (!read.ok) throw roomFileError(formatRoomProblems(shown, [read.problem]), 1)
   const result = readRoom(read.text, crdSchemaOf(readFileSync(join(ROOT, 'crds/nestriroom.yaml'), 'utf8')))
-  if (!result.ok) throw wrongRoom(formatRoomProblems(shown, result.problems), result.problems.length)
+  if (!result.ok) throw roomFileError(formatRoomProblems(shown, result.problems), result.problems.length)
   const { problems, notes } = localCheck(result.room, { isSandboxed })
-  if (problems.length > 0) throw wrongRoom(problems.map((text) => `${shown} ${text}`).join('\n'), problems.length)
+  if (problems.length > 0) throw roomFileError(problems.map((text) => `${shown} ${text}`).join('\n'), problems.length)
   return { file: shown, room: result.room, notes: [...result.notes, ...notes], path, content }
 }
 
 /**
- * Refuses a room file that a game may have written, unless `--confirm` accepts it, and options that would protect nothing.
+ * Refuses a room file that a game could have written, unless `--confirm` accepts it. Also refuses `--network` and
+ * `--limit` without `--sandbox`, because they would have no effect.
  * @throws {NestriError} ERR_UNCONFIRMED_FILE
  * @throws {ExitError} 78
  */
@@ -94,18 +97,18 @@ export async function requireSafeStart(
 function readBytes(path: string, shown: string): Buffer {
   try {
     if (statSync(path).size > MAX_FILE_BYTES) {
-      throw wrongRoom(`${shown} is too large for a room file: more than ${MAX_ROOM_FILE_CHARS} characters`, 1)
+      throw roomFileError(`${shown} is too large for a room file: more than ${MAX_ROOM_FILE_CHARS} characters`, 1)
     }
     return readFileSync(path)
   } catch (error) {
     if (error instanceof ExitError) throw error
     const { code } = error as NodeJS.ErrnoException
     const reason = code === 'ENOENT' ? 'there is no such file' : code === 'EISDIR' ? 'it is a folder' : String(code)
-    throw wrongRoom(`${shown} cannot be read: ${reason}`, 1)
+    throw roomFileError(`${shown} cannot be read: ${reason}`, 1)
   }
 }
 
-function wrongRoom(text: string, count: number): ExitError {
+function roomFileError(text: string, count: number): ExitError {
   const total = count === 1 ? 'One problem' : `${count} problems`
   return new ExitError(EXIT_CONFIG, `${text}\n${total} (ERR_ROOM_FILE). ${ERRORS.ERR_ROOM_FILE.hint}`)
 }
@@ -114,8 +117,8 @@ export type RelayArguments = Pick<Arguments, 'lan' | 'port' | 'address' | 'verbo
   Partial<Pick<Arguments, 'publicUrl' | 'listen'>>
 
 /**
- * The relay's settings: its variables in the launcher's own environment, then the command line.
- * @throws {ExitError} 78 with all problems
+ * Returns the relay's settings from the launcher's environment variables. The command line overrides them.
+ * @throws {ExitError} with status 78 and every problem
  */
 export function relaySettings(
   { env }: LaunchConfig,
@@ -124,31 +127,32 @@ export function relaySettings(
 ): RelaySettings {
   const { settings, problems } = fromRelayEnv(env)
   if (problems.length > 0) throw new ExitError(EXIT_CONFIG, formatEnvProblems(problems))
-  const base = port ?? settings.endpointPort
+  const pagePort = port ?? settings.endpointPort
   return {
     ...settings,
-    endpointPort: base,
-    // Media stands above the page, also where the page was moved.
-    mediaPort: hasMediaPort(env, settings)
-      ? settings.mediaPort
-      : base === 0
-        ? 0
-        : base < 1024 && isPublic
-          ? settings.mediaPort
-          : base + 1,
+    endpointPort: pagePort,
+    mediaPort: hasMediaPort(env, settings) ? settings.mediaPort : defaultMediaPort(pagePort, settings, isPublic),
     verbose: settings.verbose || verbose,
-    // Each worker needs a port in the router or firewall, and one is enough for a home's line.
+    // Each media worker needs its own open port in the router or firewall, and one worker can fill a home's uplink.
     ...(isPublic && settings.workers === 0 && { workers: 1 }),
   }
 }
 
-/** Whether somebody has chosen where media goes. */
+/** Media uses the port after the page's, unless a public page is on a privileged port such as 443. */
+function defaultMediaPort(pagePort: number, { mediaPort }: RelaySettings, isPublic: boolean): number {
+  // Port 0 asks for any free port.
+  if (pagePort === 0) return 0
+  return isPublic && pagePort < FIRST_UNPRIVILEGED_PORT ? mediaPort : pagePort + 1
+}
+
+/** Whether the user has set the media port in an environment variable. */
 function hasMediaPort(env: Environment, { udpStart }: RelaySettings): boolean {
   return (env['WEBRTC_UDP_MUX'] ?? '') !== '' || udpStart !== 0
 }
 
 /**
- * What a start would say of a valid room.
+ * Returns the notes that starting this room would print, for `--check`. A reason why it cannot start on this machine
+ * becomes a note too.
  * @returns sentences without a full stop
  */
 export function startNotes(given: RoomToRun, config: LaunchConfig, args: Arguments): string[] {
@@ -162,7 +166,7 @@ export function startNotes(given: RoomToRun, config: LaunchConfig, args: Argumen
 }
 
 /**
- * Settings with the ports that will really be used.
+ * Checks that the relay's ports are free, and returns the settings with the ports that it will really use.
  * @throws {NestriError} ERR_PORT_IN_USE, ERR_PORT_REFUSED or ERR_ADDRESS
  */
 export async function claimRelayPorts(
@@ -175,7 +179,7 @@ export async function claimRelayPorts(
   const free = await claimPorts({
     endpointPort,
     mediaPort: udpStart === 0 ? mediaPort : udpStart,
-    // A router or a firewall has been told the number.
+    // A port that the user chose, or a public one, must not change: a router or firewall may be set up for it.
     anyMediaPort: !hasMediaPort(env, settings) && !isPublic,
     workers: workers === 0 ? availableParallelism() : workers,
     address: lan ? '' : listen,
@@ -183,13 +187,14 @@ export async function claimRelayPorts(
   return { ...settings, ...free, mediaPort: udpStart === 0 ? free.mediaPort : mediaPort }
 }
 
-/** Where programs are looked for: Debian keeps games in folders that root's PATH leaves out. */
+/** Returns the PATH in which a room's programs are searched. It adds Debian's game folders, which root's PATH lacks. */
 export function programsPath({ path }: LaunchConfig): string {
   return `${path}:/usr/local/games:/usr/games`
 }
 
 /**
- * Looks for the programs that the room needs. Where only the other sound server is installed, the room takes that and says so.
+ * Checks that the programs that the room needs are installed. If only the other sound server is, the returned room uses
+ * that one and has a note about it.
  * @throws {NestriError} ERR_PROGRAM_MISSING with all that are missing
  */
 export function withPrograms(given: RoomToRun, config: LaunchConfig, { display }: Arguments): RoomToRun {
@@ -197,7 +202,7 @@ export function withPrograms(given: RoomToRun, config: LaunchConfig, { display }
   const { room, notes } = withSoundServer(given, path)
   const { spec } = room
   const [command] = launchCommand(spec, display)
-  // Only the runner knows what such a path leads to, and it checks that itself.
+  // A relative command depends on the working directory, which only the runner resolves. The runner checks it then.
   const game = spec.runner.workingDirectory !== '' && /^[^/]+\//.test(command ?? '') ? undefined : command
   const { captureMethod } = spec.audio
   const needed: { part: RoomPart; program: string }[] = [
