@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reverse proxies in front of a relay: with the lines of docs/networking.md a room plays, also below a path, and without them
+// Reverse proxies in front of a relay: with the lines of docs/proxy.md a room plays, also below a path, and without them
 // the page and the log name what is missing.
 
 import assert from 'node:assert/strict'
@@ -17,7 +17,9 @@ import { openRelay, openStreamer, type Relay } from '../support/programs.ts'
 
 const ROOM = 'behind'
 const TRAEFIK_READS_MS = 2_000
-const DOCS = new URL('../../docs/networking.md', import.meta.url)
+const DOCS = new URL('../../docs/proxy.md', import.meta.url)
+/** The blocks before this heading are for `nestri start`. */
+const RELAY_HEADING = '\n## A proxy in front of a relay\n'
 /** A room as a relay lists it. */
 const LISTED: RoomInfo = {
   id: 'x',
@@ -37,7 +39,8 @@ const LISTED: RoomInfo = {
 
 /** The lines that the documents have for a program. */
 async function documented(language: string, relay: Relay): Promise<string> {
-  const [, lines = ''] = new RegExp(`^\`\`\`${language}\n([^]*?)^\`\`\``, 'm').exec(await readFile(DOCS, 'utf8')) ?? []
+  const [, section = ''] = (await readFile(DOCS, 'utf8')).split(RELAY_HEADING)
+  const [, lines = ''] = new RegExp(`^\`\`\`${language}\n([^]*?)^\`\`\``, 'm').exec(section) ?? []
   assert.match(lines, /localhost:8088/)
   return lines.replaceAll('localhost:8088', new URL(relay.url).host)
 }
