@@ -63,6 +63,16 @@ test('the index of the manual links to every page', () => {
   )
 })
 
+test('the index of the decisions links to every ADR', () => {
+  const linked = new Set(linksOf(documents.get('docs/adr/README.md')).map((link) => join('docs/adr', link)))
+  const records = projectFiles(/^docs\/adr\/\d+-[^/]+\.md$/)
+  ok(records.length > 60)
+  deepEqual(
+    records.filter((file) => !linked.has(file)),
+    [],
+  )
+})
+
 test('pages and headings that releases cite are still there', () => {
   const cited = read('scripts/checks/cited-documents.txt').match(/^[^#\n].*/gm)
   deepEqual(
