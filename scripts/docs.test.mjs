@@ -53,9 +53,12 @@ test('links of documents lead to files and headings that are there', () => {
   deepEqual(problems, [])
 })
 
+/** pixel-art.md only keeps old links working. */
+const UNLISTED = ['docs/README.md', 'docs/pixel-art.md']
+
 test('the index of the manual links to every page', () => {
   const linked = new Set(linksOf(documents.get('docs/README.md')).map((link) => join('docs', link.split('#')[0])))
-  const pages = projectFiles(/^docs\/([^/]+|[^/]+\/README)\.md$/).filter((file) => file !== 'docs/README.md')
+  const pages = projectFiles(/^docs\/([^/]+|[^/]+\/README)\.md$/).filter((file) => !UNLISTED.includes(file))
   ok(pages.length > 40)
   deepEqual(
     pages.filter((file) => !linked.has(file)),
@@ -129,7 +132,7 @@ const MOVED_FROM_INSTALL = [
   'gpu.md#clusters',
   'operations.md#security',
   'operations.md#network-policies',
-  'operations.md#when-nodes-are-drained',
+  'maintenance.md#drain-a-node',
   'operations.md#upgrading-and-uninstalling',
 ]
 
@@ -167,4 +170,12 @@ test('fields of resources that documents name are in a definition', () => {
     ),
   )
   deepEqual(problems, [])
+})
+
+test('the index of the reference links to each of its pages', () => {
+  const linked = linksOf(documents.get('docs/reference/README.md')).map((link) => join('docs/reference', link))
+  deepEqual(
+    projectFiles(/^docs\/reference\/(?!README)/).filter((file) => !linked.includes(file)),
+    [],
+  )
 })

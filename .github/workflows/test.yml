@@ -12,7 +12,7 @@ on:
 permissions: {}
 
 env:
-  # On the host's disk, because images and containerd cannot keep their layers on the container's overlay.
+  # On the host's disk, as the clusters' folder is, because image layers cannot lie on the container's overlay.
   NESTRI_CACHE: /nestri/cache
 
 jobs:
@@ -38,7 +38,7 @@ jobs:
     container:
       image: debian:12
       options: --privileged --init --shm-size 1g --cgroupns host
-      volumes: ["/mnt/nestri:/nestri"]
+      volumes: ["/mnt/nestri:/nestri", "/mnt/nestri-clusters:/var/lib/nestri"]
     steps:
       - name: Programs that a clone needs
         run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates git nodejs npm zstd

@@ -55,7 +55,7 @@ async function printLine(home: string): Promise<void> {
   // The relay rereads its keys at most once a second, and a script may use the line at once.
   await pause(1_000)
   screen.line(
-    `\nRun this at home. It is shown only now, and is as secret as a password:\n\n  nestri start --relay '${line}'\n`,
+    `\nRun this on the site. It is shown only now, and is as secret as a password:\n\n  nestri start --relay '${line}'\n`,
   )
 }
 
@@ -87,7 +87,7 @@ async function storeOrigin(origin: string): Promise<void> {
   if (before === origin) return
   await replaceFile(originFile, `${origin}\n`)
   if (before !== '')
-    screen.status(`the address has changed: homes must put ${origin} in place of ${before} in their lines`)
+    screen.status(`the address has changed: sites must put ${origin} in place of ${before} in their relay keys`)
 }
 
 async function serve(values: Values, { stack, signal }: App): Promise<void> {
@@ -120,7 +120,7 @@ async function serve(values: Values, { stack, signal }: App): Promise<void> {
   await (service ? Promise.race([first, pause(FIRST_CHECK_MS, signal)]) : first)
   if (isFirst && !service) await printLine('home')
   screen.line(
-    `Homes: ${(await listHomes(keys)).join(', ') || 'none'}. nestri relay --add-home NAME prints the line for another.`,
+    `Sites: ${(await listHomes(keys)).join(', ') || 'none'}. nestri relay --add-home NAME prints the relay key for another.`,
   )
   screen.run()
   presence.ready({ addresses: () => (served === undefined ? [] : [`${served}/`]), sessions: () => [] })
@@ -132,7 +132,7 @@ await runApp({ name: 'relay', logLevel: 'warn' }, async (app) => {
   const values = readValues()
   const { 'add-home': added, 'remove-home': removed } = values
   if (added !== undefined) await printLine(added)
-  else if (removed !== undefined) await removeHome(keys, removed).then(() => screen.line(`Home ${removed} is removed.`))
+  else if (removed !== undefined) await removeHome(keys, removed).then(() => screen.line(`Site ${removed} is removed.`))
   else if (values.public && !values.help) await Promise.race([serve(values, app), untilAborted(app.signal)])
   else if (values.help) screen.line(helpOf('relay'))
   else throw new UsageError('relay', 'These options need --public.')

@@ -33,7 +33,7 @@ async function installService(command: Unit['command'], args: string[], isUser: 
     `Installed ${join(manager.folder, name)}. It runs now (${manager.property(name, 'StatusText')}), and at every boot.`,
     ...(replacesPackaged ? [`Its arguments replace those in ${settingsFile}.`] : []),
     '',
-    command === 'start' ? `  Sign in:     ${nestri} host-link` : `  Add a home:  ${nestri} relay --add-home NAME`,
+    command === 'start' ? `  Sign in:     ${nestri} host-link` : `  Add a site:  ${nestri} relay --add-home NAME`,
     `  Health:      ${nestri} status`,
     `  Log:         ${isUser ? 'journalctl --user' : 'sudo journalctl'} -u ${name}`,
   ]

@@ -34,7 +34,7 @@ test('a new record gives the page its gamepad, and nothing of its core', () => {
 })
 
 test("the manual's table of desktops agrees with the records", () => {
-  const rows = [...read('docs/pixel-art.md').matchAll(/^\| (.+) \| (\d+)x(\d+) \| ?(\S*) \|$/gm)]
+  const rows = [...read('docs/retroarch.md').matchAll(/^\| (.+) \| (\d+)x(\d+) \| ?(\S*) \|$/gm)]
   assert.ok(rows.length > 0)
   for (const [, names = '', width, height, aspectRatio] of rows)
     for (const name of names.split(', ')) {

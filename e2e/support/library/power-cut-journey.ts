@@ -11,7 +11,7 @@ import { play } from './rom-play.ts'
 /** The dark bar of `walkingRom` is 7 of 20 tiles wide, so a move by two tiles changes a fifth of the picture. */
 const SHARE = { same: 0.02, moved: 0.15 }
 const STILL_MS = 700
-/** The promise of docs/saves.md. */
+/** The promise of docs/retroarch.md. */
 const MAX_LOST_MS = 120_000
 
 export interface PowerCutScene {

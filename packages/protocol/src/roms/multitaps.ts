@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // How each libretro core plugs in its console's adapter for more than two players. The scanner offers seats by this
-// table, and the runner plugs in by it. docs/gamepads.md says which entries were tried.
+// table, and the runner plugs in by it. docs/retroarch.md says which entries were tried.
 
 export interface Multitap {
   /** What the core calls itself, in each of its builds. RetroArch keeps its options and remaps under that name. */
