@@ -29,19 +29,19 @@ import { openScreen } from './terminal/open-screen.ts'
 import { summary } from './terminal/summary.ts'
 
 /** The time that a shutdown allows for everything except the game, the router and the Moonlight gateway. */
-const CLOSE_MS = 4_700
+const BASE_CLOSE_MS = 4_700
 /** Extra shutdown time to remove the port mappings from the router. */
 const ROUTER_CLOSE_MS = 5_000
 /** Extra shutdown time to withdraw the Moonlight gateway's name from the network and to stop the gateway. */
 const GATEWAY_CLOSE_MS = 2_500
 /**
- * A second Ctrl-C within this time counts as the first. npm forwards the signal that the terminal has already sent,
- * late on a busy machine, and that copy must not kill a game that is saving.
+ * A second Ctrl-C within this time counts as the first. Under npm, one Ctrl-C arrives twice: from the terminal, and
+ * forwarded by npm. On a busy machine the copy comes late, and it must not kill a game that is saving.
  */
 const NPM_SAME_SIGNAL_MS = 1_000
 /** The status with which runApp exits after a second Ctrl-C. */
 const EXIT_SECOND_SIGNAL = 130
-/** A public host uses consecutive ports for the page, for media and for the certificate's HTTP challenge. */
+/** A relay that is open to the Internet uses consecutive ports for the page, media and the ACME HTTP challenge. */
 const PUBLIC_PORT_COUNT = 3
 
 const config = readConfig()
@@ -69,8 +69,8 @@ async function main(app: App): Promise<void> {
   if (args.file && isLibrary(folder, args)) return await launchLibrary(app, args, folder)
   if (args.moonlight) throw new ExitError(EXIT_CONFIG, MOONLIGHT_NEEDS_LIBRARY)
   const loaded = loadRoom(args.file, config.workingFolder, args.sandbox)
-  const chosen = withGraphics(loaded.room, args, config.env)
-  const given = { ...loaded, room: chosen.room, notes: [...loaded.notes, ...chosen.notes] }
+  const graphics = withGraphics(loaded.room, args, config.env)
+  const given = { ...loaded, room: graphics.room, notes: [...loaded.notes, ...graphics.notes] }
   await requireSafeStart(given, args, config)
   const room = args.display === undefined ? withDemo(given, programsPath(config), args.file === undefined) : given
   if (args.check) {
@@ -126,10 +126,11 @@ async function launchLibrary(app: App, args: Arguments, folder: string): Promise
   )
 }
 
-/** Starts the host and a single room, and runs the room until its signal aborts or it ends. */
+/** Starts the `Host` (the relay and its files) and a single room. Runs until the signal aborts or the room ends. */
 async function launchRoom(stack: AsyncDisposableStack, given: RoomRunOptions): Promise<void> {
   const { args, room, quit, signal } = given
-  // Lock the home first, so that it is unlocked last. A room that waits for this home may need the same ports.
+  // Lock the home first, so that it is unlocked only after the relay's ports are closed. A room that waits for this
+  // home starts as soon as it is unlocked, and may need the same ports.
   const run = stack.use(await makeRoomRun(given, config))
   await run.prepare()
   if (run.home !== undefined) screen.step(`home ${basename(run.home.folder)} is ${run.home.folder}`)
@@ -162,7 +163,7 @@ function onKill(kill: () => void): void {
   process.once('exit', (code) => code === EXIT_SECOND_SIGNAL && kill())
 }
 
-/** Opens the host for this machine or its LAN, for a relay elsewhere, or for the internet, as the arguments say. */
+/** Opens the `Host` for this machine or its LAN, for a public relay, or for the Internet, as the arguments say. */
 async function openHost(
   stack: AsyncDisposableStack,
   { args, room, conditions, signal }: { args: Arguments; room?: string; conditions: Conditions; signal: AbortSignal },
@@ -174,7 +175,8 @@ async function openHost(
   const common = { args, config, screen, conditions, signal }
   const remote = args.relay === undefined ? undefined : await readLine(args.relay, config.dataFolder)
   if (!args.internet && args.publicUrl === undefined) {
-    // Only a library or a service gets an mDNS name. The links of a room in a terminal expire when it ends anyway.
+    // Only a library or a service gets an mDNS name. A room in a terminal needs no lasting name, because its links stop
+    // working when it ends.
     const mdns = !args.withoutMdns && (room === undefined || args.service) ? { room } : undefined
     openedHost = stack.use(await Host.open({ ...common, remote, mdns }))
     return openedHost
@@ -188,8 +190,8 @@ async function openHost(
   )
   openedHost = host
   if (!args.internet) return host
-  const isAgreed = host.brought === undefined && (await hasConsent(config, args, signal))
-  internet = stack.use(new Internet(host, { ...common, folder, hasConsent: isAgreed }))
+  const hasAcmeConsent = host.brought === undefined && (await hasConsent(config, args, signal))
+  internet = stack.use(new Internet(host, { ...common, folder, hasConsent: hasAcmeConsent }))
   return host
 }
 
@@ -198,7 +200,7 @@ await runApp(
     name: 'local',
     logLevel: 'warn',
     closeDeadlineMs: () =>
-      CLOSE_MS + gatewayCloseMs + (openedHost?.gameGraceMs ?? 0) + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
+      BASE_CLOSE_MS + gatewayCloseMs + (openedHost?.gameGraceMs ?? 0) + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
     ...(config.env['npm_lifecycle_event'] === undefined ? {} : { sameSignalMs: NPM_SAME_SIGNAL_MS }),
   },
   main,

@@ -81,7 +81,8 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
   const { config, access, log, clock, address = '' } = options
   const { settings } = config
   const metrics = createKubeMetrics()
-  // The fence blocks writes unless this replica leads. It looks `election` up late, because that needs `kube` first.
+  // The fence blocks writes unless this replica leads. `kube` needs the fence and `election` needs `kube`, so the fence
+  // refers to `election` before it is declared.
   const fence = { writableForMs: (): number => election?.writableForMs() ?? 0 }
   await using kube = createKube({
     access,
@@ -106,13 +107,14 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
   const watcher = createRelayWatcher({
     pods: caches.pods,
     signerOf: async (relay, until) => await keys.signerOf(relay, until),
+    // Ignore a relay's reports about rooms of other namespaces, unless the relay allows all namespaces.
     mayCarry: (relay, roomName) =>
       roomName.startsWith(`${relay.namespace}.`) || caches.relays.get(relay)?.spec.allowedNamespaces === 'all',
     log,
     clock,
   })
-  const common = { client: kube.client, informers: caches, config: config.room, watcher, recorder, metrics, log, clock }
-  const controllers = createControllers(common, keys, config)
+  const deps = { client: kube.client, informers: caches, config: config.room, watcher, recorder, metrics, log, clock }
+  const controllers = createControllers(deps, keys, config)
   await runManager(
     {
       log,
@@ -139,24 +141,24 @@ type ControllerDeps = Pick<RoomControllerOptions, 'client' | 'config' | 'metrics
 }
 
 function createControllers(
-  common: ControllerDeps,
+  deps: ControllerDeps,
   keys: ReturnType<typeof createRelayKeys>,
   config: OperatorConfig,
 ): Controller[] {
-  const { client, informers, metrics, log, clock } = common
+  const { client, informers, metrics, log, clock } = deps
   const { roomWorkers, watchNamespaces } = config.settings
   return [
     createClaimController({ client, claims: informers.claims, metrics, log, clock }),
-    createRelayController({ ...common, keys, config: config.relay }),
-    createRoomController({ ...common, signers: keys, workers: roomWorkers, watchNamespaces }),
-    createShortageController({ ...common, watchNamespaces }),
-    createHomeController(common),
-    createCollectionController(common),
-    createSidecarController(common),
-    createInventoryController(common),
-    createZoneController(common),
-    createGameController(common),
-    createSessionController(common),
+    createRelayController({ ...deps, keys, config: config.relay }),
+    createRoomController({ ...deps, signers: keys, workers: roomWorkers, watchNamespaces }),
+    createShortageController({ ...deps, watchNamespaces }),
+    createHomeController(deps),
+    createCollectionController(deps),
+    createSidecarController(deps),
+    createInventoryController(deps),
+    createZoneController(deps),
+    createGameController(deps),
+    createSessionController(deps),
   ]
 }
 
@@ -196,7 +198,7 @@ function registerMetrics(
 /** Creates every cache (informer) that a controller or a metric reads. The manager starts them. */
 function createCaches(kube: Kube, { watchNamespaces: namespaces, backupClaim }: OperatorConfig['settings']) {
   const backupJobs = { namespaces: backupClaim.split('/', 1), labelSelector: BACKUP_SELECTOR, optional: true }
-  const children = { namespaces, labelSelector: MANAGED_BY_SELECTOR }
+  const managedOnly = { namespaces, labelSelector: MANAGED_BY_SELECTOR }
   return {
     rooms: kube.informer(ROOMS, {
       namespaces,
@@ -204,24 +206,25 @@ function createCaches(kube: Kube, { watchNamespaces: namespaces, backupClaim }: 
       transform: sharingParts(),
     }),
     relays: kube.informer(RELAYS, { namespaces }),
-    // These two are optional, because an older chart installs neither their CRDs nor the right to read them.
+    // The operator starts without the caches of games and collections if it must, because an older chart installs
+    // neither their CRDs nor the right to read them.
     games: kube.informer(GAMES, { namespaces, optional: true, transform: sharingRoomParts() }),
     collections: kube.informer(COLLECTIONS, { namespaces, optional: true }),
     pods: kube.informer(resources.pods, {
-      ...children,
+      ...managedOnly,
       indexers: { ...POD_INDEXERS, ...RELAY_INDEXERS, ...HOME_JOB_INDEXERS, ...SCANNER_INDEXERS },
       transform: withoutTemplate,
     }),
     // Some backup pods lack the operator's label, so the cache above would miss them.
     backupPods: kube.informer(resources.pods, { namespaces, labelSelector: BACKUP_PODS_SELECTOR }),
-    claims: kube.informer(resources.persistentVolumeClaims, children),
+    claims: kube.informer(resources.persistentVolumeClaims, managedOnly),
     // Users create the claims of games volumes themselves, so these lack the operator's label.
     allClaims: kube.informer(resources.persistentVolumeClaims, { namespaces, transform: withoutClaimDetails }),
-    services: kube.informer(resources.services, { ...children, indexers: RELAY_INDEXERS }),
-    statefulSets: kube.informer(resources.statefulSets, children),
-    configMaps: kube.informer(resources.configMaps, children),
-    podDisruptionBudgets: kube.informer(resources.podDisruptionBudgets, children),
-    networkPolicies: kube.informer(resources.networkPolicies, children),
+    services: kube.informer(resources.services, { ...managedOnly, indexers: RELAY_INDEXERS }),
+    statefulSets: kube.informer(resources.statefulSets, managedOnly),
+    configMaps: kube.informer(resources.configMaps, managedOnly),
+    podDisruptionBudgets: kube.informer(resources.podDisruptionBudgets, managedOnly),
+    networkPolicies: kube.informer(resources.networkPolicies, managedOnly),
     nodes: kube.informer(resources.nodes),
     deviceClasses: kube.informer(DEVICE_CLASSES, { optional: true }),
     resourceSlices: kube.informer(RESOURCE_SLICES, { optional: true, transform: withoutAttributes }),

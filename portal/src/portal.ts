@@ -39,7 +39,7 @@ import { Library } from './state/library.ts'
 import { PortalMetrics } from './state/metrics.ts'
 import { Warnings } from './state/warnings.ts'
 
-/** How often sessions and relays are checked if nothing else triggers it. */
+/** How often sessions and relays are checked. A change in the backend also triggers a check at once. */
 const TICK_MS = 1_000
 /** How often unused accounts are looked for. */
 const EXPIRY_CHECK_MS = 3_600_000
@@ -67,7 +67,7 @@ export interface PortalOptions {
 
 /** One library's portal. Call `start` to load its documents; disposing of it stores them a last time. */
 export class Portal implements AsyncDisposable {
-  /** The HTTP/2 server. It listens on no port: `relays` connects to each relay and hands it that connection. */
+  /** The HTTP/2 server. It listens on no port: `relays` connects to each relay, and passes each connection to it. */
   readonly server: Http2Server
   readonly relays: Relays
   readonly registry: Registry
@@ -75,11 +75,11 @@ export class Portal implements AsyncDisposable {
   readonly #services: Services
   readonly #streams: Streams
   #timer: NodeJS.Timeout | undefined
-  #ticking: Promise<void> | undefined
+  #runningTick: Promise<void> | undefined
   #needsAnotherTick = false
-  #games: readonly Game[] = []
+  #lastSeenGames: readonly Game[] = []
   #expiryCheckedAtMs = -Infinity
-  #usedAtMs = -Infinity
+  #lastRequestAtMs = -Infinity
 
   constructor({ backend, settings, log, onAudit, onWarning, registry, now = Date.now }: PortalOptions) {
     const library = new Library({ backend, now, random: randomBytes })
@@ -88,7 +88,7 @@ export class Portal implements AsyncDisposable {
     const audit = new Audit(now, (entry) => {
       try {
         onAudit(entry)
-        // Keep the warning while the disk is full, because a short line may still fit after a longer one has failed.
+        // Clear the warning only if the disk has room. On a full disk, a short entry may fit although longer ones fail.
         if (backend.diskWarning?.() === undefined) warnings.set('audit', undefined)
       } catch (error) {
         warnings.set('audit', {
@@ -112,11 +112,11 @@ export class Portal implements AsyncDisposable {
     this.server = createServer({ maxSessionMemory: MAX_UNSENT_MB }, (request, response) => {
       const exchange = new Exchange(request, response, settings.gatewaySecret)
       void handle(this.#services, exchange, this.#streams).then(() => {
-        if (exchange.actor !== '') this.#usedAtMs = now()
+        if (exchange.actor !== '') this.#lastRequestAtMs = now()
       })
     })
     this.registry = metrics.registry
-    this.relays = new Relays(backend, this.server, log).on('rooms', () => this.#checkViewers())
+    this.relays = new Relays(backend, this.server, log).on('rooms', () => this.#syncViewers())
     library.on('change', (before) => this.#onChange(before))
     library.on('unsaved', (error) => this.#onError(error))
     library.on('endStored', (event) => audit.onEndStored(event))
@@ -138,7 +138,7 @@ export class Portal implements AsyncDisposable {
 
   /** Whether somebody who is signed in has a page open, or has just sent a request. */
   get isInUse(): boolean {
-    return this.#streams.count > 0 || Math.abs(this.#services.now() - this.#usedAtMs) < IN_USE_MS
+    return this.#streams.count > 0 || Math.abs(this.#services.now() - this.#lastRequestAtMs) < IN_USE_MS
   }
 
   /** The warnings that the Host page currently shows. */
@@ -252,20 +252,23 @@ export class Portal implements AsyncDisposable {
     clearInterval(this.#timer)
     this.#timer = undefined
     this.relays[Symbol.dispose]()
-    await this.#ticking
+    await this.#runningTick
     await this.#services.savesJobs[Symbol.asyncDispose]()
     await this.#services.library.save(SAVE_TIMEOUT_MS)
     this.#streams[Symbol.dispose]()
   }
 
-  /** Reads the state of relays and backend, and updates the sessions. Calls during a tick cause one more tick. */
+  /**
+   * Reads the state of relays and backend, and updates the sessions. If a tick is still running, another one follows it
+   * instead.
+   */
   #tick(): void {
     if (this.#timer === undefined) return
-    this.#needsAnotherTick = this.#ticking !== undefined
+    this.#needsAnotherTick = this.#runningTick !== undefined
     if (this.#needsAnotherTick) return
     const { library, backend, metrics, onError } = this.#services
     this.relays.follow(backend.relays())
-    this.#checkViewers()
+    this.#syncViewers()
     library.inputs.set(this.relays.inputCounts)
     library.pauses = this.relays.pauses
     metrics.relays.set(this.relays.openCount)
@@ -273,13 +276,13 @@ export class Portal implements AsyncDisposable {
     this.#services.savesJobs.expire()
     this.#expireAccounts().catch(onError)
     const games = backend.games()
-    const changedGames = games === this.#games ? [] : games
-    this.#games = games
-    this.#ticking = library
+    const changedGames = games === this.#lastSeenGames ? [] : games
+    this.#lastSeenGames = games
+    this.#runningTick = library
       .updateNow(({ accounts }) => followMerges(accounts, changedGames))
       .then(() => metrics.observe(library.state, library.facts()), onError)
       .finally(() => {
-        this.#ticking = undefined
+        this.#runningTick = undefined
         if (this.#needsAnotherTick) this.#tick()
       })
   }
@@ -294,17 +297,17 @@ export class Portal implements AsyncDisposable {
       audit.record({ actor: '', action: 'expire-person', target, address: '', result: 'ok' })
   }
 
-  #onChange({ play }: State): void {
+  #onChange({ play: oldPlay }: State): void {
     const { library, metrics } = this.#services
-    for (const { home } of [...play.sessions, ...library.state.play.sessions])
+    for (const { home } of [...oldPlay.sessions, ...library.state.play.sessions])
       this.#services.savesJobs.sizes.delete(home)
-    // Remove a dismissed visitor's pass at the relay even if they are offline. Otherwise their resume token would let
-    // them back in while the portal is down.
+    // When a visitor is removed from a session, revoke their pass at the relay even if they are offline. Otherwise
+    // their resume token would let them back in while the portal is down.
     for (const { room, visitors } of library.state.play.sessions) {
-      for (const { id } of play.sessions.find((before) => before.room === room)?.visitors ?? [])
+      for (const { id } of oldPlay.sessions.find((before) => before.room === room)?.visitors ?? [])
         if (!visitors.some((visitor) => visitor.id === id)) this.relays.removePass(room, id)
     }
-    this.#checkViewers()
+    this.#syncViewers()
     this.#checkWarnings()
     metrics.observe(library.state, library.facts())
     this.#streams.publish()
@@ -314,7 +317,7 @@ export class Portal implements AsyncDisposable {
    * Records which viewers are connected, and removes those whom no session admits. This also corrects a relay that has
    * lost its list of revoked passes.
    */
-  #checkViewers(): void {
+  #syncViewers(): void {
     const { library } = this.#services
     const { accounts, play } = library.state
     const { passes, reports } = this.relays

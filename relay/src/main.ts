@@ -38,7 +38,7 @@ import { MediaEndpoint } from './http/media-endpoint.ts'
 
 /** How long the relay may take to close its sockets and media workers before the process exits anyway. */
 const CLOSE_DEADLINE_MS = 2_000
-/** Limits how much of the exposure file's problem is quoted to clients. */
+/** If the exposure file cannot be used, ERR_EXPOSURE quotes at most this much of the reason to clients. */
 const MAX_DETAIL_CHARS = 300
 
 /** Starts the relay's parts, and serves until `signal` aborts. `stack` then closes them in reverse order. */
@@ -89,8 +89,9 @@ async function runRelay({ signal, stack, log }: App, config: RelayConfig): Promi
   if (settings.metrics) await serveMetrics(parts)
   const { port, tls } = await openPublicPort(parts)
   if (settings.onePort) workers.tcpPort = port
-  const host = await mesh.open(port, stack)
-  if (host !== undefined) meshRooms = joinRooms({ host, registry, exposure, config, port, tls, log }, stack)
+  const meshHost = await mesh.open(port, stack)
+  if (meshHost !== undefined)
+    meshRooms = joinRooms({ host: meshHost, registry, exposure, config, port, tls, log }, stack)
   if (exposure.current === undefined) {
     log.warn({ port, file: settings.exposureFile, reason: exposure.problem }, 'relay waits for its exposure file')
     await Promise.race([exposure.known, untilAborted(signal)])
@@ -125,7 +126,8 @@ async function openWorkers(
 /** Before a shutdown, waits up to `drainSeconds` for the rooms to finish or to move to other relays. */
 async function drainRooms({ config, registry, exposure, meshRooms }: RelayParts): Promise<void> {
   const { drainSeconds } = config.settings
-  // If a replacement starts only after this relay exits, and no peer can take the rooms, waiting only keeps people out.
+  // With `restarts`, this relay's replacement starts only after this process exits. If no other relay can take the
+  // rooms either, draining would only prolong the time in which nobody can join.
   const isFutile = (): boolean =>
     exposure.current?.restarts === true && (meshRooms()?.redirector.runnerRelays() ?? []).length === 0
   if (drainSeconds > 0) await drained(registry, drainSeconds * 1_000, isFutile)
@@ -142,7 +144,7 @@ interface RelayParts {
   reach: Reach
   metrics: RelayMetrics
   mesh: MeshEntry
-  /** The link to the rooms of other relays. Undefined until this relay has joined the mesh. */
+  /** Gives access to the rooms of other relays. Undefined until this relay has joined the mesh. */
   meshRooms: () => MeshRooms | undefined
   stack: AsyncDisposableStack
   isClosing: () => boolean

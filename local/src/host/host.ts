@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the rooms of one machine share: the run folder, the invite key, the ports, the certificate and the relay. The relay
-// may be a public one elsewhere.
+// The class `Host` owns what the rooms of one machine share: the run folder, the invite key, the ports, the certificate
+// and the relay. It starts the relay on this machine, or uses a public relay.
 
 import { EventEmitter } from 'node:events'
 import type { RelayAddress } from '@nestri/portal'
@@ -32,7 +32,7 @@ import { superviseProgram } from '../process/supervise.ts'
 
 const READY_POLL_MS = 50
 /** If the relay takes longer than this to become ready, the terminal shows why. */
-const WARN_AFTER_MS = 10_000
+const SLOW_RELAY_START_MS = 10_000
 const WATCH_RETRY_MS = 250
 const RELAY_GRACE_MS = 1_000
 const NETWORK_CHECK_MS = 5_000
@@ -60,7 +60,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
   gameGraceMs = 0
   /** The address or name at which friends reach this machine, if it is known. */
   publicAddress: string | undefined
-  readonly #folders: RunFolder
+  readonly #runFolder: RunFolder
   readonly #options: HostOptions
   readonly #stack: AsyncDisposableStack
   readonly #fail: (error: unknown) => void
@@ -81,7 +81,8 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     await using stack = new AsyncDisposableStack()
     const runId = ulid().toLowerCase()
     const folders = await makeRunFolder(runs, runId)
-    // The reaper cleans up after a launcher that dies. It stops last, so that it also covers a death during shutdown.
+    // The reaper is a process that cleans up if the launcher dies. It is stopped last, because the launcher may also
+    // die during its shutdown.
     stack.use(startReaper(runs, config.path))
     const run = { runId, folders: stack.use(folders), env: config.env }
     const parts = await (remote === undefined ? ownRelay(options, run) : remoteRelay(options, run, remote))
@@ -91,7 +92,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
 
   private constructor(options: HostOptions, parts: HostParts, folders: RunFolder, stack: AsyncDisposableStack) {
     super()
-    this.#folders = folders
+    this.#runFolder = folders
     this.#checkFiles = runFilesCheck(folders, options.conditions)
     this.input = parts.input
     this.#network = parts.network
@@ -151,10 +152,10 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     const check = async (): Promise<void> => await this.#relayWatch.check()
     await check()
     repeat(() => this.#relayWatch.pauseMs, signal, check).catch(this.#fail)
-    const closing = this.#stack.adopt(new AbortController(), (aborter) => aborter.abort())
+    const disposal = this.#stack.adopt(new AbortController(), (aborter) => aborter.abort())
     repeat(
       () => FILES_CHECK_MS,
-      AbortSignal.any([signal, closing.signal]),
+      AbortSignal.any([signal, disposal.signal]),
       async () => this.#checkFiles(),
     ).catch(this.#fail)
   }
@@ -189,7 +190,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
       if (Math.abs(Date.now() - lastUpkeepUnixMs) < UPKEEP_MS) return
       lastUpkeepUnixMs = Date.now()
       await this.#network.checkCertificates()
-      await touchRunFolder(this.#folders)
+      await touchRunFolder(this.#runFolder)
     }
     await check()
     repeat(() => NETWORK_CHECK_MS, signal, check).catch(this.#fail)
@@ -212,8 +213,8 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
       }),
     )
     this.#relay.failed.catch(this.#fail)
-    const closing = this.#stack.adopt(new AbortController(), (aborter) => aborter.abort())
-    const ready = this.#untilReady(AbortSignal.any([signal, closing.signal]))
+    const disposal = this.#stack.adopt(new AbortController(), (aborter) => aborter.abort())
+    const ready = this.#untilReady(AbortSignal.any([signal, disposal.signal]))
     await withStartTimeout(Promise.race([this.failed, ready]), 'the relay is not ready')
     if (signal.aborted) return
     wasReady = true
@@ -242,7 +243,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
   /** Raises `gameGraceMs` to at least `ms`. Call it before starting a game that may take that long to save. */
   allowGrace(ms: number): void {
     if (ms <= this.gameGraceMs) return
-    this.#folders.setGrace(ms)
+    this.#runFolder.setGrace(ms)
     this.gameGraceMs = ms
   }
 
@@ -256,7 +257,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
   }
 
   async #untilReady(signal: AbortSignal): Promise<void> {
-    const warnAtMs = performance.now() + WARN_AFTER_MS
+    const warnAtMs = performance.now() + SLOW_RELAY_START_MS
     let hasWarned = false
     while (!signal.aborted) {
       const reason = await this.client.notReadyReason(signal)

@@ -36,7 +36,10 @@ export interface GameRunOptions {
   game: string
   /** A named home, a temporary folder that is removed afterwards, or undefined for the user's own home directory. */
   home: { name: string } | { scratchFolder: string } | undefined
-  /** The portal's request for this room, if it is a library's session. A named home is then copied before the start. */
+  /**
+   * The portal's request, if this room is a library's session. A named home then gets a copy of its saved games before
+   * the game starts.
+   */
   wish?: Wish
   /** Identifies the game if it is a PC game of a library. */
   identity?: GameIdentity | undefined
@@ -55,7 +58,7 @@ interface Events {
   /** The sandbox cannot let the game save into its own folder. */
   notice: [text: string]
   step: [change: StepChange]
-  /** The relay has the room's video for the first time. */
+  /** The room's video has reached the relay for the first time. */
   live: [info: RoomInfo]
   room: [info: RoomInfo | undefined, joins: JoinResult[]]
 }
@@ -65,7 +68,9 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
   home: Home | undefined
   sandbox: Sandbox | undefined
   readonly #options: GameRunOptions
+  /** Holds the home and the sandbox, which outlast `stop`. */
   readonly #stack = new AsyncDisposableStack()
+  /** Holds the runner and the sandbox's watchdog, which `stop` ends. */
   readonly #playStack = new AsyncDisposableStack()
   #runner: Runner | undefined
   #adoptedHome: AdoptedHome | undefined
@@ -113,7 +118,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
 
   /**
    * Starts the runner, and resolves when the signal aborts or the room ends with its game.
-   * @param ids as in `RunnerOptions`
+   * `uid` distinguishes this run of the room from earlier ones, and `runId` marks its processes.
    * @throws {NestriError} if the room takes too long to start, its runner cannot be kept running, or it breaks a limit
    */
   async play(host: Host, { uid, runId }: { uid: string; runId: string }): Promise<void> {
@@ -124,15 +129,17 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     signal.throwIfAborted()
     host.allowGrace(gameGraceMs)
     // The sandbox's watchdog has its own stop signal, so that it still enforces the limits while the game saves.
-    const { signal: stopped } = this.#playStack.adopt(new AbortController(), (aborter) => aborter.abort())
+    const { signal: watchdogSignal } = this.#playStack.adopt(new AbortController(), (aborter) => aborter.abort())
     const end = Promise.withResolvers<void>()
-    // A GPU trial extends the start timeout. An interrupted trial stores no result, so every start would time out.
+    // A GPU trial extends the start timeout. If the timeout interrupted the trial, no verdict would be stored, and
+    // every later start would repeat the trial and time out too.
     let extraStartMs = 0
     const onBreach = ({ error, isUrgent }: Breach): void => {
       end.reject(error)
       if (isUrgent) this.kill()
     }
-    if (sandbox !== undefined) watchSandbox(sandbox, { mark: `${runId}-`, signal: stopped, onBreach }).catch(end.reject)
+    if (sandbox !== undefined)
+      watchSandbox(sandbox, { mark: `${runId}-`, signal: watchdogSignal, onBreach }).catch(end.reject)
     this.#runner = this.#playStack.use(
       startRunner(host, {
         room,
@@ -179,7 +186,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     // Releases the sandbox and the home after `stop`, even if that throws.
-    await using _held = this.#stack
+    await using _homeAndSandbox = this.#stack
     await this.stop()
   }
 

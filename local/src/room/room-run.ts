@@ -40,13 +40,13 @@ export interface RoomRunOptions {
 
 /**
  * Creates the GameRun of a single room, which prints its steps to the terminal. A room on an existing display gets no
- * home folder. Any other room in a sandbox always gets one.
+ * home. Otherwise, a sandboxed room that names no home gets one that is named after the room.
  * @throws {NestriError} ERR_NO_SANDBOX
  */
 export async function makeRoomRun(options: RoomRunOptions, config: LaunchConfig): Promise<GameRun> {
   const { room, path, args, screen, quit, signal } = options
-  const name = room.spec.storage.home?.name ?? (args.sandbox ? `room.${room.metadata.name}` : undefined)
-  const home = name === undefined || args.display !== undefined ? undefined : { name }
+  const homeName = room.spec.storage.home?.name ?? (args.sandbox ? `room.${room.metadata.name}` : undefined)
+  const home = homeName === undefined || args.display !== undefined ? undefined : { name: homeName }
   const network = room.spec.sandbox?.network ?? args.network ?? 'host'
   const sandbox = args.sandbox
     ? { support: await probeSandbox(config), network, keepsPersonal: true, files: [path] }
@@ -85,11 +85,11 @@ export async function playRoom(
   const live = new Promise<RoomInfo>((resolve) => void run.once('live', resolve))
   let wasLive = false
   let lastInfo: RoomInfo | undefined
-  run.on('room', (after, joins) => {
+  run.on('room', (newInfo, joins) => {
     friends?.onJoins(joins)
     if (wasLive)
-      for (const line of [...statusLines(lastInfo, after), ...graphics.update(after?.encoder)]) screen.status(line)
-    lastInfo = after
+      for (const line of [...statusLines(lastInfo, newInfo), ...graphics.update(newInfo?.encoder)]) screen.status(line)
+    lastInfo = newInfo
   })
   const ended = Promise.race([host.failed, run.play(host, { uid, runId: host.input.runId })])
   const info = await Promise.race([ended, live])
@@ -123,7 +123,8 @@ async function followTokenLinks(host: Host, options: RoomRunOptions): Promise<vo
 async function tokenLinks(host: Host, { room, notes, args }: RoomRunOptions): Promise<ShownLinks> {
   const { plan, sign, fingerprint } = host
   const subject = { name: nameAtRelay(host.input, room), session: room.spec.session }
-  // Links stop working when the launcher exits and its key is lost. The expiry matters only if it keeps running.
+  // Links stop working when the launcher exits and its key is lost. So they reach this expiry only if the launcher runs
+  // for that long.
   const exp = expiry(Date.now(), INVITE_LIFETIME_SECONDS)
   const linksOf = async (role: Role): Promise<string[]> => {
     const token = await sign({ ...inviteClaims(subject, role), exp })

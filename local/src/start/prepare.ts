@@ -63,22 +63,23 @@ export interface LoadedRoom extends RoomToRun {
  */
 export function loadRoom(file: string | undefined, workingFolder: string, isSandboxed = false): LoadedRoom {
   const path = file === undefined ? join(ROOT, DEFAULT_FILE) : resolve(workingFolder, file)
-  const shown = file ?? (relative(workingFolder, path) || path)
-  const content = readBytes(path, shown)
-  const read = readText(content)
-  if (!read.ok) throw roomFileError(formatRoomProblems(shown, [read.problem]), 1)
-  const result = readRoom(read.text, crdSchemaOf(readFileSync(join(ROOT, 'crds/nestriroom.yaml'), 'utf8')))
-  if (!result.ok) throw roomFileError(formatRoomProblems(shown, result.problems), result.problems.length)
+  const displayName = file ?? (relative(workingFolder, path) || path)
+  const content = readBytes(path, displayName)
+  const decoded = readText(content)
+  if (!decoded.ok) throw roomFileError(formatRoomProblems(displayName, [decoded.problem]), 1)
+  const result = readRoom(decoded.text, crdSchemaOf(readFileSync(join(ROOT, 'crds/nestriroom.yaml'), 'utf8')))
+  if (!result.ok) throw roomFileError(formatRoomProblems(displayName, result.problems), result.problems.length)
   const { problems, notes } = localCheck(result.room, { isSandboxed })
-  if (problems.length > 0) throw roomFileError(problems.map((text) => `${shown} ${text}`).join('\n'), problems.length)
-  return { file: shown, room: result.room, notes: [...result.notes, ...notes], path, content }
+  if (problems.length > 0)
+    throw roomFileError(problems.map((text) => `${displayName} ${text}`).join('\n'), problems.length)
+  return { file: displayName, room: result.room, notes: [...result.notes, ...notes], path, content }
 }
 
 /**
  * Refuses a room file that a game could have written, unless `--confirm` accepts it. Also refuses `--network` and
  * `--limit` without `--sandbox`, because they would have no effect.
  * @throws {NestriError} ERR_UNCONFIRMED_FILE
- * @throws {ExitError} 78
+ * @throws {ExitError} with status 78
  */
 export async function requireSafeStart(
   { file, path, content }: LoadedRoom,
@@ -94,17 +95,17 @@ export async function requireSafeStart(
   await trust.confirm(id)
 }
 
-function readBytes(path: string, shown: string): Buffer {
+function readBytes(path: string, displayName: string): Buffer {
   try {
     if (statSync(path).size > MAX_FILE_BYTES) {
-      throw roomFileError(`${shown} is too large for a room file: more than ${MAX_ROOM_FILE_CHARS} characters`, 1)
+      throw roomFileError(`${displayName} is too large for a room file: more than ${MAX_ROOM_FILE_CHARS} characters`, 1)
     }
     return readFileSync(path)
   } catch (error) {
     if (error instanceof ExitError) throw error
     const { code } = error as NodeJS.ErrnoException
     const reason = code === 'ENOENT' ? 'there is no such file' : code === 'EISDIR' ? 'it is a folder' : String(code)
-    throw roomFileError(`${shown} cannot be read: ${reason}`, 1)
+    throw roomFileError(`${displayName} cannot be read: ${reason}`, 1)
   }
 }
 
@@ -133,7 +134,8 @@ export function relaySettings(
     endpointPort: pagePort,
     mediaPort: hasMediaPort(env, settings) ? settings.mediaPort : defaultMediaPort(pagePort, settings, isPublic),
     verbose: settings.verbose || verbose,
-    // Each media worker needs its own open port in the router or firewall, and one worker can fill a home's uplink.
+    // Default to one media worker on the Internet. Each worker needs its own open port in the router or firewall, and
+    // one is enough to fill a household's uplink.
     ...(isPublic && settings.workers === 0 && { workers: 1 }),
   }
 }
@@ -151,8 +153,8 @@ function hasMediaPort(env: Environment, { udpStart }: RelaySettings): boolean {
 }
 
 /**
- * Returns the notes that starting this room would print, for `--check`. A reason why it cannot start on this machine
- * becomes a note too.
+ * Returns the notes that starting this room would print, for `--check`. If the room cannot start on this machine,
+ * the last note says why.
  * @returns sentences without a full stop
  */
 export function startNotes(given: RoomToRun, config: LaunchConfig, args: Arguments): string[] {
@@ -195,7 +197,7 @@ export function programsPath({ path }: LaunchConfig): string {
 /**
  * Checks that the programs that the room needs are installed. If only the other sound server is, the returned room uses
  * that one and has a note about it.
- * @throws {NestriError} ERR_PROGRAM_MISSING with all that are missing
+ * @throws {NestriError} ERR_PROGRAM_MISSING naming every missing program
  */
 export function withPrograms(given: RoomToRun, config: LaunchConfig, { display }: Arguments): RoomToRun {
   const path = programsPath(config)

@@ -36,8 +36,8 @@ export interface ManagerOptions {
   informers: readonly ManagedInformer[]
   controllers: readonly Controller[]
   /**
-   * Other tasks that only the leader runs, such as the watch on the relays' rooms. They get the same stop signal as the
-   * controllers.
+   * Other tasks that only the leader runs, such as watching which rooms each relay pod carries. They get the same stop
+   * signal as the controllers.
    */
   leaderOnly?: readonly Runnable[]
   /** Without an election, this process assumes that it is the only replica. */
@@ -69,15 +69,15 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
 
   // The caches have their own stop signal, because controllers still read them while they finish their work.
   const caches = new AbortController()
-  const watching = Promise.all(options.informers.map(async (informer) => await informer.run(caches.signal)))
+  const cachesStopped = Promise.all(options.informers.map(async (informer) => await informer.run(caches.signal)))
   stack.defer(async () => {
     caches.abort(new Error('the manager is stopping'))
-    await watching
+    await cachesStopped
   })
   if (!(await untilSynced(options, signal))) return
   // A standby replica also reports ready. Otherwise a rolling update would wait for it forever.
   state.ready = true
-  const work = async (lost?: AbortSignal): Promise<void> => await runControllers(options, signal, lost)
+  const work = async (leaseLost?: AbortSignal): Promise<void> => await runControllers(options, signal, leaseLost)
   try {
     if (options.election === undefined) await work()
     else await options.election.lead(signal, work)
@@ -88,9 +88,9 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
 
 /** Waits until every cache is filled. Returns false if `signal` aborts first. */
 async function untilSynced({ informers, log }: ManagerOptions, signal: AbortSignal): Promise<boolean> {
-  const synced = new AbortController()
-  void pause(SLOW_SYNC_MS, synced.signal).then(() => {
-    if (synced.signal.aborted) return
+  const stopWarning = new AbortController()
+  void pause(SLOW_SYNC_MS, stopWarning.signal).then(() => {
+    if (stopWarning.signal.aborted) return
     const missing = informers.filter(({ hasSynced }) => !hasSynced).map(({ type }) => type.plural)
     log.warn({ missing }, 'caches are still empty')
   })
@@ -102,30 +102,30 @@ async function untilSynced({ informers, log }: ManagerOptions, signal: AbortSign
     if (signal.aborted) return false
     throw error
   } finally {
-    synced.abort()
+    stopWarning.abort()
   }
 }
 
 /**
- * Runs the controllers and the leader's other tasks. After `signal` aborts, it waits for them to finish. After `lost`
- * aborts, it returns at once, because another replica may already lead.
+ * Runs the controllers and the leader's other tasks. After `signal` aborts, it waits for them to finish. After
+ * `leaseLost` aborts, it returns at once, because another replica may already lead.
  */
-async function runControllers(options: ManagerOptions, signal: AbortSignal, lost?: AbortSignal): Promise<void> {
-  const end = new AbortController()
-  const onEnd = (): void => end.abort()
-  const causes = [signal, ...(lost === undefined ? [] : [lost])]
+async function runControllers(options: ManagerOptions, signal: AbortSignal, leaseLost?: AbortSignal): Promise<void> {
+  const stop = new AbortController()
+  const stopTasks = (): void => stop.abort()
+  const causes = [signal, ...(leaseLost === undefined ? [] : [leaseLost])]
   for (const cause of causes) {
-    if (cause.aborted) onEnd()
-    cause.addEventListener('abort', onEnd, { once: true })
+    if (cause.aborted) stopTasks()
+    cause.addEventListener('abort', stopTasks, { once: true })
   }
   const runnables = [...options.controllers, ...(options.leaderOnly ?? [])]
-  const running: Promise<unknown> = Promise.all(runnables.map(async (runnable) => await runnable.run(end.signal)))
+  const running: Promise<unknown> = Promise.all(runnables.map(async (runnable) => await runnable.run(stop.signal)))
   try {
-    await Promise.race([running, ...(lost === undefined ? [] : [untilAborted(lost)])])
+    await Promise.race([running, ...(leaseLost === undefined ? [] : [untilAborted(leaseLost)])])
   } finally {
     // If one task has failed, the others are still running and must be stopped.
-    onEnd()
-    for (const cause of causes) cause.removeEventListener('abort', onEnd)
+    stopTasks()
+    for (const cause of causes) cause.removeEventListener('abort', stopTasks)
   }
 }
 

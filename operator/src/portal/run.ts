@@ -25,7 +25,7 @@ import { ClusterHomeJobs } from './home-jobs.ts'
 import { CLOSED_ANNOTATION, libraryUrl } from './library-status.ts'
 
 const RETRY_MS = 1_000
-/** How long a maintenance request waits for the portal to start. The Lease of a killed portal expires sooner. */
+/** How long a maintenance request waits for the portal to start: long enough for a killed portal's Lease to expire. */
 const START_WITHIN_MS = 20_000
 /** How often the stored documents are read again to notice a restore. The portal has no right to watch Secrets. */
 const RELOAD_MS = 3_000
@@ -46,9 +46,9 @@ export async function runPortal(
   const election = portalElection(config, kube, log)
   const { registry } = kube.metrics
   const keySecret = { namespace, name: relayNames.portalKey(name) }
-  const key = documentStore(kube.client, resources.secrets, keySecret, PORTAL_FILES.key)
+  const keyStore = documentStore(kube.client, resources.secrets, keySecret, PORTAL_FILES.key)
   let signer: Sign | undefined
-  const sign: Sign = async (claims) => await (signer ??= await parseSigner(await key.read()))(claims)
+  const sign: Sign = async (claims) => await (signer ??= await parseSigner(await keyStore.read()))(claims)
   const homeJobs = new ClusterHomeJobs(kube.client, { namespace, name })
   const isLeader = (): boolean => fence.writableForMs() > 0
   const backend = { ...clusterBackend(kube, { namespace, name }), homeJobs, sign, isLeader }
@@ -72,11 +72,11 @@ export async function runPortal(
     return await maintain(portal, backend.sessions, request)
   }
   stack.use(await serveControl({ 'host-link': hostLink, maintenance }))
-  // The chart is installed before any relay exists, so the pod reports ready and waits here for its relay.
+  // The chart is installed before any relay exists, so the pod reports ready while `serve` waits for the relay.
   const findStartProblem = async (): Promise<string | undefined> =>
     backend.relay()?.spec.portal === undefined
       ? `there is no NestriRelay ${name} with spec.portal in namespace ${namespace}`
-      : await Promise.all([claimDocuments(backend, config.identity), key.read()]).then(() => undefined, messageOf)
+      : await Promise.all([claimDocuments(backend, config.identity), keyStore.read()]).then(() => undefined, messageOf)
   const serve = async (end: AbortSignal): Promise<void> => {
     // Close the portal inside the leader's task, so that its last write comes before the Lease is released.
     await using _portal = portal
@@ -88,14 +88,17 @@ export async function runPortal(
     }
     unavailableReason = `no pod of NestriRelay ${name} answers`
     await portal.start()
-    await Promise.race([portal.failed, untilAborted(end), keepReloading(portal, backend.sessions, end)])
+    await Promise.race([portal.failed, untilAborted(end), reloadPeriodically(portal, backend.sessions, end)])
   }
   const ports = { probes: { port: probePort, address: '' }, metrics: { port: metricsPort, address: '' } }
   const work = { informers: backend.informers, controllers: [], leaderOnly: [{ run: serve }] }
   await runManager({ ...ports, ...work, log, registry, ...(election && { election }) }, signal)
 }
 
-/** Takes over from an earlier portal: makes its writes in flight fail, and withdraws its jobs on saved games. */
+/**
+ * Takes the stored documents over from an earlier portal, so that the API server refuses any write that the earlier
+ * portal has already sent. Also withdraws that portal's jobs on saved games.
+ */
 async function claimDocuments(
   { people, sessions, homeJobs }: ClusterBackend & { homeJobs: ClusterHomeJobs },
   identity: string,
@@ -110,7 +113,10 @@ async function inviteHost(portal: Portal, url: string | undefined, relay: string
   return url.replace(/\/$/, '') + (await portal.hostInvite())
 }
 
-/** Runs a maintenance request. It updates the annotation first, so that the next `nestri status` shows the result. */
+/**
+ * Runs a maintenance request. It updates CLOSED_ANNOTATION before it answers, so that the next `nestri status` shows
+ * whether the library is closed.
+ */
 async function maintain(portal: Portal, sessions: ClusterDocument, request: string): Promise<object> {
   const before = closedAnnotation(portal)
   const state = await portal.maintain(JSON.parse(request))
@@ -127,7 +133,7 @@ async function publishClosed(portal: Portal, sessions: ClusterDocument): Promise
   await logFailure(published, 'nestri status cannot show yet whether the library is closed')
 }
 
-async function keepReloading(portal: Portal, sessions: ClusterDocument, signal: AbortSignal): Promise<void> {
+async function reloadPeriodically(portal: Portal, sessions: ClusterDocument, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     await portal.reload()
     // The Host page or a restore may also have closed or opened the library, so keep the annotation up to date.

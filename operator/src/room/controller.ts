@@ -40,10 +40,12 @@ export interface RoomControllerOptions {
   clock?: Clock
 }
 
-/** Rooms in a GPU queue are reconciled this long after it changes, so that one reconcile covers a burst of changes. */
+/**
+ * After a GPU queue changes, its rooms are reconciled with this delay, so that one reconcile covers several changes.
+ */
 const QUEUE_DEBOUNCE_MS = 500
 /** A change of a GPU queue reconciles only this many rooms at its head. The rest catch up at their next reconcile. */
-const NOTIFIED_ROOMS = 50
+const QUEUE_HEAD_ROOMS = 50
 /** A priority in the work queue below that of every reconcile that a user waits for. */
 const BACKGROUND_PRIORITY = -10
 const DEFAULT_WORKERS = 16
@@ -53,16 +55,16 @@ export function createRoomController(options: RoomControllerOptions): Controller
   const { client, informers, watcher, config, clock = systemClock, metrics, log, workers = DEFAULT_WORKERS } = options
   // ClusterView needs `enqueue` before the controller exists, so the real function is set below. No change is lost
   // meanwhile, because the informers have not started yet.
-  const sink: { enqueue: Enqueue['enqueue'] } = { enqueue: () => undefined }
+  const workQueue: { enqueue: Enqueue['enqueue'] } = { enqueue: () => undefined }
   const cluster = new ClusterView({
     nodes: informers.nodes,
     pods: informers.pods,
     deviceClasses: informers.deviceClasses,
     runtimeClasses: informers.runtimeClasses,
     gpu: config.gpu,
-    onGpus: (view) => onGpusChanged(informers, view, sink),
-    onNode: (node) => onNodeChanged(informers, node, sink),
-    onQueue: (resource, view) => onQueueChanged(view, resource, sink),
+    onGpus: (view) => onGpusChanged(informers, view, workQueue),
+    onNode: (node) => onNodeChanged(informers, node, workQueue),
+    onQueue: (resource, view) => onQueueChanged(view, resource, workQueue),
   })
   const placements = new RelayPlacements(informers.rooms)
   const observer = new Observer({ client, informers, watcher, cluster, placements, config, clock })
@@ -74,14 +76,14 @@ export function createRoomController(options: RoomControllerOptions): Controller
     watchNamespaces: options.watchNamespaces ?? [],
   })
   const controller = createController({ name: 'room', reconcile: rooms.reconcile, metrics, log, workers, clock })
-  sink.enqueue = (key, more) => controller.enqueue(key, more)
+  workQueue.enqueue = (key, enqueueOptions) => controller.enqueue(key, enqueueOptions)
   watchDependencies(controller, informers, watcher)
   informers.pods.onChange((before, now) => {
     const freed = freedResource(before, now)
     if (freed === undefined) return
     // A room that waits for another vendor's GPU may also be able to use the freed one.
     for (const resource of [...cluster.gpus.resources, ...cluster.gpus.deviceClasses]) {
-      if (resource !== freed) onQueueChanged(cluster, resource, sink)
+      if (resource !== freed) onQueueChanged(cluster, resource, workQueue)
     }
   })
   sendAccessUpdates({ rooms: informers.rooms, watcher, log })
@@ -110,7 +112,8 @@ function watchDependencies(controller: Controller, informers: RoomInformers, wat
   })
   informers.claims.onChange((before, now) => {
     if (before === undefined) enqueueWaitingFor('WaitingForRestore')
-    // A home's claim names no room. When it is deleted, find its rooms by their wait reason and through their pods.
+    // A home's claim does not name a room. So after a claim is deleted, the affected rooms are found by the reason for
+    // which they wait, and through the pods that use the claim.
     if (before === undefined || now !== undefined) return
     enqueueWaitingFor('SaveVolumeTerminating')
     for (const key of informers.pods.byIndex(INDEX.claim, keyText(keyOf(before))).flatMap(roomKeysOf))
@@ -118,8 +121,8 @@ function watchDependencies(controller: Controller, informers: RoomInformers, wat
   })
   informers.rooms.onChange((before, now) => {
     // A room that leaves a relay pod frees capacity for the rooms that found the relay full.
-    const left = relayPlace(before?.status)
-    if (left === undefined || left === relayPlace(now?.status)) return
+    const oldPlace = relayPlace(before?.status)
+    if (oldPlace === undefined || oldPlace === relayPlace(now?.status)) return
     for (const room of informers.rooms.byIndex(INDEX.lacks, 'RelayAssigned/RelayFull')) {
       controller.enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
     }
@@ -128,17 +131,19 @@ function watchDependencies(controller: Controller, informers: RoomInformers, wat
     if (relayFingerprint(before) === relayFingerprint(now)) return
     const relay = now ?? before
     if (relay === undefined) return
-    const bound = `${relay.metadata.namespace ?? ''}/${relay.metadata.name}`
-    for (const room of informers.rooms.byIndex(INDEX.relay, bound)) controller.enqueue(keyOf(room))
-    // A sleeping room whose relay is gone gets its links from another one of its namespace.
+    const relayKey = `${relay.metadata.namespace ?? ''}/${relay.metadata.name}`
+    for (const room of informers.rooms.byIndex(INDEX.relay, relayKey)) controller.enqueue(keyOf(room))
+    // A sleeping room whose relay is gone gets its links from another relay in the room's namespace.
     for (const room of informers.rooms.byIndex(INDEX.relay, `${relay.metadata.namespace ?? ''}/`)) {
       controller.enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
     }
     for (const room of informers.rooms.byIndex(INDEX.lacks, 'RelayAssigned')) controller.enqueue(keyOf(room))
   })
   informers.relays.onChange((before, now) => {
-    const [was, is] = [before, now].map((relay) => relay?.metadata.annotations?.[INVENTORY_ANNOTATION])
-    if (was !== is) enqueueWaitingFor('WaitingForRestore')
+    const [oldInventory, newInventory] = [before, now].map(
+      (relay) => relay?.metadata.annotations?.[INVENTORY_ANNOTATION],
+    )
+    if (oldInventory !== newInventory) enqueueWaitingFor('WaitingForRestore')
     if (before === undefined && now !== undefined) onRelayAdded(informers, now, controller)
   })
   watcher.onChange((relayRoom) => {
@@ -159,21 +164,22 @@ function relayFingerprint(relay: RelayView | undefined): string {
   return JSON.stringify([labels, deletionTimestamp, spec, status?.keys?.current, pods])
 }
 
-type Sink = Pick<Enqueue, 'enqueue'>
+type WorkQueue = Pick<Enqueue, 'enqueue'>
 
 /**
  * Enqueues every room that may use a new relay. A room with several possible relays records in an annotation which one
  * it uses, so that a restore binds it to the same one.
  */
-function onRelayAdded({ rooms, relays }: RoomInformers, { metadata, spec }: RelayView, sink: Sink): void {
+function onRelayAdded({ rooms, relays }: RoomInformers, { metadata, spec }: RelayView, workQueue: WorkQueue): void {
   if (!relays.hasSynced) return
   for (const room of rooms.list()) {
     const isAllowed = spec.allowedNamespaces === 'all' || room.metadata.namespace === metadata.namespace
-    if (isAllowed) sink.enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
+    if (isAllowed) workQueue.enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
   }
 }
 
-function onGpusChanged({ rooms, pods }: RoomInformers, cluster: ClusterView, { enqueue }: Sink): void {
+/** Enqueues every room that waits for a GPU. */
+function onGpusChanged({ rooms, pods }: RoomInformers, cluster: ClusterView, { enqueue }: WorkQueue): void {
   for (const reason of ['NoGPUNode', 'WaitingForGPU']) {
     for (const room of rooms.byIndex(INDEX.lacks, `PodScheduled/${reason}`))
       enqueue(keyOf(room), { priority: BACKGROUND_PRIORITY })
@@ -186,15 +192,17 @@ function onGpusChanged({ rooms, pods }: RoomInformers, cluster: ClusterView, { e
   }
 }
 
-function onNodeChanged({ pods }: RoomInformers, node: string, { enqueue }: Sink): void {
+/** Enqueues the rooms whose pods are on `node`. */
+function onNodeChanged({ pods }: RoomInformers, node: string, { enqueue }: WorkQueue): void {
   for (const pod of pods.byIndex(INDEX.node, node)) {
     const room = roomOf(pod)
     if (room !== undefined) enqueue(room)
   }
 }
 
-function onQueueChanged(cluster: ClusterView, resource: string, { enqueue }: Sink): void {
-  for (const pod of cluster.waiting(resource, NOTIFIED_ROOMS)) {
+/** Enqueues the rooms at the head of the queue for one GPU resource. */
+function onQueueChanged(cluster: ClusterView, resource: string, { enqueue }: WorkQueue): void {
+  for (const pod of cluster.waiting(resource, QUEUE_HEAD_ROOMS)) {
     const room = roomOf(pod)
     if (room !== undefined) enqueue(room, { priority: BACKGROUND_PRIORITY, afterMs: QUEUE_DEBOUNCE_MS })
   }

@@ -66,14 +66,14 @@ export interface RoomReconcilerOptions {
 
 /** State of a room that is kept in memory between reconciles. Losing it in a restart does no harm. */
 interface RoomMemory {
-  /** Why the room's pod or another child could not be created. Here, its `retryAtMs` is on the monotonic clock. */
+  /** Why the room's pod or another child could not be created. Its `retryAtMs` is monotonic; #decide converts it. */
   refusal: PodRefusal | undefined
   /** When the status was last written, in monotonic ms. */
-  lastWriteMs: number
+  statusWrittenAtMs: number
   /** When a token is due for renewal, in Unix ms. */
   renewAtMs?: number | undefined
   /** When the children of a restored room are read again, in Unix ms. */
-  restoreCheckMs?: number | undefined
+  restoreCheckAtMs?: number | undefined
   /** When a player came back to a game that was evicted while paused, in Unix ms. */
   returnedAtMs?: number | undefined
 }
@@ -87,8 +87,8 @@ const REQUEUE_MARGIN_MS = 20
 /** The API server refuses an event whose note is longer than 1 KiB. */
 const MAX_NOTE_CHARS = 1_000
 /**
- * How long a player must be back before an evicted game restarts. A hidden page that reconnects takes its seat before
- * it reports that it is hidden, and must not restart the game.
+ * How long a player must be back before an evicted game restarts. A hidden browser tab that reconnects takes its seat
+ * first, and only then reports that it is hidden. Without this delay, that tab would restart the game.
  */
 const MIN_RETURN_MS = 1_000
 
@@ -156,16 +156,16 @@ export class RoomReconciler {
   ): Promise<{ plan: Plan; waiting: readonly Waiting[] }> {
     const { observer, placements, clock, watcher } = this.#options
     const { refusal } = memory
-    const leftMs = (refusal?.retryAtMs ?? 0) - clock.monotonicMs()
-    const pendingRefusal = refusal && { ...refusal, retryAtMs: clock.unixMs() + leftMs }
+    const retryInMs = (refusal?.retryAtMs ?? 0) - clock.monotonicMs()
+    const pendingRefusal = refusal && { ...refusal, retryAtMs: clock.unixMs() + retryInMs }
     const observed = await observer.observe(room, pendingRefusal, signal)
     const { name, namespace = '' } = room.metadata
     const waiting = waitingFor(observed, watcher.locations(relayRoomName({ namespace, name })))
-    const returned = returnedAt(room, waiting)
-    memory.returnedAtMs = returned && (memory.returnedAtMs ?? observed.nowMs)
+    const returnRelay = returnedAt(room, waiting)
+    memory.returnedAtMs = returnRelay && (memory.returnedAtMs ?? observed.nowMs)
     const hasStayed = observed.nowMs - (memory.returnedAtMs ?? Infinity) >= MIN_RETURN_MS
-    const plan = decide(observed, hasStayed ? returned : wokenAt(room, waiting))
-    if (returned !== undefined && !hasStayed) plan.wakeAtMs = earliest(plan.wakeAtMs, observed.nowMs + MIN_RETURN_MS)
+    const plan = decide(observed, hasStayed ? returnRelay : wokenAt(room, waiting))
+    if (returnRelay !== undefined && !hasStayed) plan.wakeAtMs = earliest(plan.wakeAtMs, observed.nowMs + MIN_RETURN_MS)
     // Reserve the relay pod, the home and the GPU before any await, so that no other room is given the same ones.
     placements.give(room, plan.status)
     observer.homes.decided(room, plan)
@@ -177,7 +177,7 @@ export class RoomReconciler {
     const uid = room.metadata.uid ?? ''
     let memory = this.#memories.get(uid)
     if (memory === undefined) {
-      memory = { refusal: undefined, lastWriteMs: Number.NEGATIVE_INFINITY }
+      memory = { refusal: undefined, statusWrittenAtMs: Number.NEGATIVE_INFINITY }
       this.#memories.set(uid, memory)
     }
     return memory
@@ -208,10 +208,13 @@ export class RoomReconciler {
     if (plan.deletePod !== undefined) await this.#deletePod(keyOf(room), plan.deletePod, client, context)
     if (plan.patchPod !== undefined) await this.#patchPod(keyOf(room), plan.patchPod, context)
     if (plan.discardClaim !== undefined) await this.#saves.discard(room, plan.discardClaim, context.signal)
-    const made = await this.#createChildren(room, plan, context)
-    if (made !== 'done') return made === 'refused' ? 'refused' : undefined
-    const { renewAtMs, restoreCheckMs } = this.#memoryOf(room)
-    return this.#requeueAt(plan, earliest(typeof written === 'number' ? written : undefined, renewAtMs, restoreCheckMs))
+    const creation = await this.#createChildren(room, plan, context)
+    if (creation !== 'done') return creation === 'refused' ? 'refused' : undefined
+    const { renewAtMs, restoreCheckAtMs } = this.#memoryOf(room)
+    return this.#requeueAt(
+      plan,
+      earliest(typeof written === 'number' ? written : undefined, renewAtMs, restoreCheckAtMs),
+    )
   }
 
   /**
@@ -223,7 +226,7 @@ export class RoomReconciler {
     const { client, clock, config } = this.#options
     const change = changeOf(room.status, status)
     const memory = this.#memoryOf(room)
-    const waitMs = memory.lastWriteMs + config.softWriteMs - clock.monotonicMs()
+    const waitMs = memory.statusWrittenAtMs + config.softWriteMs - clock.monotonicMs()
     if (change === 'none') return undefined
     if (change === 'soft' && waitMs > 0) return clock.unixMs() + waitMs
     try {
@@ -231,7 +234,7 @@ export class RoomReconciler {
       const metadata = { name, namespace, ...(uid === undefined ? {} : { uid }) }
       const object = { apiVersion: room.apiVersion, kind: room.kind, metadata, status }
       this.#roomWrites.wrote(await client.applyStatus(ROOMS, object as Applied & { status: RoomStatus }, signal))
-      memory.lastWriteMs = clock.monotonicMs()
+      memory.statusWrittenAtMs = clock.monotonicMs()
       return undefined
     } catch (error) {
       // The room was deleted, and perhaps created again. The cache's update triggers the next reconcile.
@@ -297,13 +300,15 @@ export class RoomReconciler {
     }
   }
 
-  /** For a while after a restore from a backup, periodically makes the room the owner of its restored children. */
+  /**
+   * Makes a restored room the owner of its restored children. It repeats for a while, as they may be restored later.
+   */
   async #checkRestored(room: Room, { access }: Plan, { signal }: ReconcileContext): Promise<void> {
     const { client, clock, informers } = this.#options
     const memory = this.#memoryOf(room)
-    if (clock.unixMs() < (memory.restoreCheckMs ?? 0)) return
-    memory.restoreCheckMs = nextRestoreCheckMs([room, access && informers.relays.get(access.relay)], clock.unixMs())
-    if (memory.restoreCheckMs === undefined) return
+    if (clock.unixMs() < (memory.restoreCheckAtMs ?? 0)) return
+    memory.restoreCheckAtMs = nextRestoreCheckMs([room, access && informers.relays.get(access.relay)], clock.unixMs())
+    if (memory.restoreCheckAtMs === undefined) return
     this.#access.invalidate(room.metadata.uid ?? '')
     await adoptChildren(client, room, signal)
   }
@@ -323,8 +328,8 @@ export class RoomReconciler {
     const refused = networkPolicy && (await this.#policies.apply(room, networkPolicy, signal))
     if (refused === undefined) return
     const note = `NetworkPolicy ${key.name}: ${refused.detail}`.slice(0, MAX_NOTE_CHARS)
-    // A policy of an earlier room with this name is in the way, and the garbage collector will soon delete it. A plain
-    // error is retried sooner than a refusal.
+    // A policy of an earlier room with this name is in the way, and the garbage collector will soon delete it. Throw a
+    // plain Error, because the controller retries that sooner than an ObstacleError.
     if (refused.leaving) throw new Error(note)
     if (create !== undefined) throw new ObstacleError(note)
     recorder.record(room, { type: 'Warning', reason: 'NetworkPolicyRefused', action: 'Reconcile', note })

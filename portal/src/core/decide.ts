@@ -31,7 +31,8 @@ export function decide(state: State, facts: Facts): void {
   const { accounts, play } = state
   const people = new Map(accounts.people.map((person) => [person.handle, person]))
   followPlayingAlong(state, facts)
-  // Handle the queue first. Idle sessions end sooner while somebody waits, and a person who has left must not count.
+  // Handle queued sessions first. Idle sessions end sooner while somebody waits, so a queued session that ends now must
+  // be gone before the running ones are checked.
   for (const session of [...play.queue, ...play.sessions]) {
     const owner = people.get(session.person)
     if (owner !== undefined) followPause(accounts.limits, owner, session, facts)
@@ -39,7 +40,7 @@ export function decide(state: State, facts: Facts): void {
     if (end !== undefined) endSession(state, session, end, facts)
     else if (owner !== undefined) updateSession(state, owner, session, facts)
   }
-  // An ended session keeps its place until its room is gone and can no longer be created.
+  // An ended session keeps its place while its room exists, or while its stored wish could still create the room.
   const closing = play.closing.filter(({ room }) => facts.rooms.has(room) || facts.isWishStored(room))
   if (closing.length < play.closing.length) play.closing = closing
   startUnattended(state, facts)
@@ -51,12 +52,12 @@ function reasonToEnd({ accounts, play }: State, owner: Person, session: Session,
   const { nowMs } = facts
   const game = facts.games.get(session.game)
   // A started session continues if its game is missing from the list, as while the game's file is being edited.
-  const needsGame = game !== undefined || session.startedAt === undefined
-  if (needsGame && !maySee(accounts, owner, game)) return { reason: 'removed' }
-  // Ignore the room's end while the change that caused it is being stored. If that change switches to another game, it
-  // still needs this session's group of players.
-  const fromRoom = facts.isWithdrawing(session.room) ? undefined : reasonFromRoom(session, facts)
-  if (fromRoom !== undefined) return fromRoom
+  const mustCheckAccess = game !== undefined || session.startedAt === undefined
+  if (mustCheckAccess && !maySee(accounts, owner, game)) return { reason: 'removed' }
+  // A room may stop while the change that ends its session is still being stored. Do not end the session for that: if
+  // the change switches to another game, it needs this session's group of players.
+  const roomReason = facts.isWithdrawing(session.room) ? undefined : reasonFromRoom(session, facts)
+  if (roomReason !== undefined) return roomReason
   const { closed } = accounts
   // Maintenance ends a session at once if its game is not ready yet, because there is nothing to save.
   if (closed !== undefined && (session.readyAt === undefined || nowMs >= closed.endsAt))
@@ -96,12 +97,12 @@ function updateSession(state: State, owner: Person, session: Session, facts: Fac
   if (pausedAt === undefined && countedUntilMs(owner, readyAt) < nowMs - (nowMs % MINUTE_MS))
     count(limits, owner, session, nowMs)
   const resumesAtMs = pausedAt === undefined ? nowMs : pausedAt + pauseLimitMs(session, facts)
-  const lengthMs = resumesAtMs - readyAt + leftMs(limits, owner, session, nowMs)
-  // Assume that a pause lasts as long as it may, and never lower the limit during it. Otherwise `seconds` would change,
-  // and be stored, every second.
+  const maxLengthMs = resumesAtMs - readyAt + leftMs(limits, owner, session, nowMs)
+  // `seconds` is the session's time limit. During a pause it assumes the longest allowed pause, and never falls.
+  // Otherwise it would change, and be stored, every second.
   const minSeconds = pausedAt === undefined ? 0 : session.seconds
-  const isLimited = Number.isFinite(lengthMs) && !isInstaller(session, facts)
-  session.seconds = isLimited ? Math.max(minSeconds, Math.ceil(lengthMs / 1_000)) : 0
+  const isLimited = Number.isFinite(maxLengthMs) && !isInstaller(session, facts)
+  session.seconds = isLimited ? Math.max(minSeconds, Math.ceil(maxLengthMs / 1_000)) : 0
   dropStaleVisitors(state.accounts, session, facts)
   followPlayers(session, facts)
   followWanted(state, session, facts)
@@ -110,16 +111,16 @@ function updateSession(state: State, owner: Person, session: Session, facts: Fac
 /** Starts queued sessions in order, as long as there are free places. */
 function startQueued(state: State, facts: Facts): void {
   const { accounts, play } = state
-  const taken = new Set([...[...play.sessions, ...play.closing].map(({ room }) => room), ...facts.rooms.keys()])
-  let freePlaces = maxSessions(state, facts) - taken.size
+  const takenPlaces = new Set([...[...play.sessions, ...play.closing].map(({ room }) => room), ...facts.rooms.keys()])
+  let freePlaces = maxSessions(state, facts) - takenPlaces.size
   for (const session of [...play.queue]) {
     const game = facts.games.get(session.game)
     const owner = findPerson(accounts, session.person)
     if (freePlaces <= 0) return
     if (game === undefined || owner === undefined) continue
     const usesHostHome = game.home.of === 'host'
-    // Skip a session whose person or home is still in another room, and let later ones start. When that room ends, it
-    // frees a place, and this session is still ahead in the queue.
+    // Skip a session whose person or home is still in another room, and let later sessions start. The skipped session
+    // loses nothing: it stays ahead in the queue, and the other room frees a place when it ends.
     const isBlocked = [...play.sessions, ...play.closing].some(
       (other) => other.person === session.person || (other.usesHostHome && usesHostHome),
     )
@@ -127,7 +128,7 @@ function startQueued(state: State, facts: Facts): void {
     freePlaces--
     play.queue = play.queue.filter(({ room }) => room !== session.room)
     applyVideoRules(session, accounts.video, game.source !== undefined)
-    applyEdit(state, session)
+    applyGameSettings(state, session)
     play.sessions.push({
       ...session,
       home: homeOf(owner, game, accounts.homeOwners),
@@ -141,7 +142,7 @@ function startQueued(state: State, facts: Facts): void {
 }
 
 /** Copies the host's settings for the game into the session. */
-function applyEdit({ accounts }: State, session: Session): void {
+function applyGameSettings({ accounts }: State, session: Session): void {
   const { seats, gamepadPreset } = editOf(accounts, session.game)
   if (seats !== undefined) session.seats = seats
   if (gamepadPreset !== undefined) session.gamepadPreset = gamepadPreset

@@ -61,7 +61,7 @@ export async function handle(services: Services, exchange: Exchange, streams: St
   const route = ROUTES[path]
   const context = { ...services, exchange, route }
   try {
-    admit(context)
+    assertAllowed(context)
     if (isKeyOf(GET_HANDLERS, path)) await GET_HANDLERS[path](context, url, streams)
     else exchange.json(200, await runCommand(context, path))
     if (exchange.target !== undefined) recordOutcome(context, path, exchange.result)
@@ -74,11 +74,12 @@ export async function handle(services: Services, exchange: Exchange, streams: St
 }
 
 /** Throws unless the request has the origin and the rights that its route needs, and is within its rate limit. */
-function admit(context: Context): void {
+function assertAllowed(context: Context): void {
   const { route, exchange, rates } = context
   if (route.method === 'POST') exchange.assertFromOurPage()
   if (route.caller === 'gateway' && !exchange.isFromGateway) throw new NestriError('ERR_GATEWAY_SECRET')
-  // Check the locks on every request: a PIN may have been set on another device while this browser was in use.
+  // Lock this browser's other profiles that have a PIN. Do so on every request, because a PIN may have been set on
+  // another device while this browser was in use.
   lockProfiles(context, exchange.tokens[0])
   const isFromHost = needsSignIn(route) && isHost(authorize(context))
   if (route.rate === 'unlimited' || (route.rate === 'commands' && isFromHost)) return

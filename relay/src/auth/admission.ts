@@ -62,8 +62,11 @@ type Hello = Extract<ViewerMessage, { type: 'hello' }>
 type Announce = Extract<RunnerMessage, { type: 'announce' }>
 
 /** The settings of a room whose runner has no token (NESTRI_AUTH=open) and announces no settings of its own. */
-const OPEN_ROOM = { public: true, seats: 1, maxViewers: 100 }
-/** The grant of a viewer without a token (NESTRI_AUTH=open). No revocation reaches the highest generation. */
+const OPEN_MODE_DEFAULTS = { public: true, seats: 1, maxViewers: 100 }
+/**
+ * The grant of a viewer without a token (NESTRI_AUTH=open). It has the highest possible access generation, so that
+ * raising a room's generation never revokes it.
+ */
 const WITHOUT_LINK = { generation: Number.MAX_SAFE_INTEGER, link: [], linkExp: undefined }
 /** The kinds of token that people share as links. */
 const LINK_USES = ['invite', 'guest', 'play-along'] as const
@@ -113,7 +116,7 @@ export class Admission {
   }: Pick<Announce, 'room' | 'epoch' | 'token' | 'wishes'>): Promise<RunnerClaims> {
     if (token === undefined) {
       if (!this.#isOpen) throw new NestriError('ERR_TOKEN_MISSING')
-      return { use: 'runner', room, uid: '', epoch, generation: 0, ...(wishes ?? OPEN_ROOM) }
+      return { use: 'runner', room, uid: '', epoch, generation: 0, ...(wishes ?? OPEN_MODE_DEFAULTS) }
     }
     const claims = await this.#runnerClaims(room, token)
     if (claims.epoch !== epoch) {
@@ -161,7 +164,7 @@ export class Admission {
 
   /**
    * Requires an operator token, and returns when it was issued, in Unix seconds.
-   * @param room the one room that the request concerns, if any. The key of a site or a portal covers only its own rooms
+   * @param room the room that the request concerns, if any. A site's or portal's token is refused for others' rooms
    * @throws {NestriError} ERR_TOKEN_*
    */
   async operator(token: string | undefined, room = ''): Promise<number> {
@@ -202,7 +205,7 @@ export class Admission {
     const { role, viewer, seat, player } = claims
     const claim = seat === undefined ? undefined : { seat, issuedAt, ...(player !== undefined && { player }) }
     const grant = { room, role, viewer, claim, resumed: true, ...(await this.#originalLink(claims, token)) }
-    // Check for revocation now, so that `viewer` can fall back on a new link if the tab's resume token is revoked.
+    // Throw now if the resume token is revoked, so that `viewer()` can still try the link that came with it.
     this.#access.assertAdmits(room, grant)
     return grant
   }
@@ -212,17 +215,19 @@ export class Admission {
     const { room, role, generation, viewer, link, pass, exp } = claims
     if (link !== undefined) return { generation, link: link.ids, linkExp: link.exp, ...(pass && { pass }) }
     if (generation === WITHOUT_LINK.generation) return WITHOUT_LINK
-    // Resume tokens of earlier releases do not name their link, but pages send the link along.
-    const sent = token === undefined ? undefined : await this.#grantOfLink(room, token).catch(() => undefined)
-    return sent?.role === role && sent.generation === generation
-      ? sent
+    // Resume tokens of earlier releases do not name their link. Pages also send the link's token, so use that link if
+    // it has the same role and generation.
+    const sentLink = token === undefined ? undefined : await this.#grantOfLink(room, token).catch(() => undefined)
+    return sentLink?.role === role && sentLink.generation === generation
+      ? sentLink
       : { generation, link: [hashId(viewer)], linkExp: exp }
   }
 
   async #runnerClaims(room: string, token: string): Promise<RunnerClaims> {
     const { claims, isExpired } = await readToken(this.#keys, token, ['runner'])
     assertRoom(claims.room, room)
-    // The current session may use an expired token, so that it can reconnect while no operator runs to renew it.
+    // The runner of the room's current session may use an expired token, so that it can reconnect while no operator
+    // runs to renew the token.
     if (!isExpired || isCurrentSession(this.#access.get(room), claims)) return claims
     throw new NestriError(claims.renewable === true ? 'ERR_TOKEN_STALE' : 'ERR_TOKEN_EXPIRED')
   }

@@ -36,6 +36,7 @@ export interface HttpServerOptions {
   /** The address to listen on. Empty means all addresses. */
   address: string
   tls: TlsFiles | undefined
+  /** A second certificate, for clients that come from the Internet. */
   publicTls?: TlsFiles | undefined
   /** A file with the certificate and key for connections to a loopback address (NESTRI_LOOPBACK_TLS_CERT). */
   loopbackCert?: string | undefined
@@ -67,12 +68,15 @@ export interface HttpServer extends AsyncDisposable {
 const MAX_CONNECTIONS = 16_384
 /** A connection is closed after this long without traffic during a request, as when a client does not read. */
 const STALL_MS = 15_000
-/** Longer than proxies keep an idle connection. Otherwise a proxy could send a request just as the relay closes it. */
+/**
+ * How long an idle connection stays open. It is longer than the idle timeout of proxies, which could otherwise send a
+ * request just as the relay closes the connection.
+ */
 const KEEP_ALIVE_MS = 75_000
 const TLS_HANDSHAKE_MS = 10_000
 /** Limits how much of a client's path an error quotes. */
 const MAX_QUOTED_CHARS = 100
-const LIMITS = {
+const HTTP_LIMITS = {
   headersTimeout: 10_000,
   requestTimeout: 15_000,
   keepAliveTimeout: KEEP_ALIVE_MS,
@@ -88,7 +92,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
   const upgrades = new Upgrades(options.routes)
   const handler = createRequestHandler(options.routes, upgrades)
   await using stack = new AsyncDisposableStack()
-  const plain = createServer(LIMITS, handler)
+  const plain = createServer(HTTP_LIMITS, handler)
   const secure = await openSecureServers(options, handler, stack)
   const servers = [plain, ...secure.servers] as const
   const isPlainHttpOnly = servers.length === 1 && onMesh === undefined && findWorker === undefined
@@ -97,7 +101,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
     : createSharedPort({
         servers,
         secureFor: secure.choose,
-        onMesh: onMesh && ((socket) => onMesh(socket, originOf(socket, false))),
+        onMesh: onMesh && ((socket) => onMesh(socket, meshOriginOf(socket, false))),
         onMedia: findWorker && ((socket) => forwardIceTcp(socket, findWorker)),
       })
   server.maxConnections = MAX_CONNECTIONS
@@ -126,7 +130,7 @@ async function openSecureServers(
 ): Promise<{ servers: Server[]; choose: (socket: Socket) => Server | undefined }> {
   if (tls === undefined) return { servers: [], choose: () => undefined }
   const options = {
-    ...LIMITS,
+    ...HTTP_LIMITS,
     ...(await readTls(tls)),
     handshakeTimeout: TLS_HANDSHAKE_MS,
     minVersion: 'TLSv1.2',
@@ -144,11 +148,11 @@ async function openSecureServers(
     }),
   )
   const loopback = loopbackCert === undefined ? undefined : await openLoopbackServer(loopbackCert, options, handler)
-  const others = [loopback, publicServer].filter((other) => other !== undefined)
-  const servers = [defaultServer, ...others.map(({ server }) => server)]
+  const extraServers = [loopback, publicServer].filter((other) => other !== undefined)
+  const servers = [defaultServer, ...extraServers.map(({ server }) => server)]
   // A handshake fails if the client rejects the certificate or does not speak TLS. Neither is an error of the relay.
   for (const server of servers) server.on('tlsClientError', () => undefined)
-  return { servers, choose: (socket) => others.find((other) => other.takes(socket))?.server ?? defaultServer }
+  return { servers, choose: (socket) => extraServers.find((other) => other.takes(socket))?.server ?? defaultServer }
 }
 
 async function openLoopbackServer(
@@ -167,7 +171,7 @@ async function openLoopbackServer(
   }
 }
 
-function originOf({ remoteAddress = '', remotePort = 0 }: Socket, webSocket: boolean): MeshOrigin {
+function meshOriginOf({ remoteAddress = '', remotePort = 0 }: Socket, webSocket: boolean): MeshOrigin {
   return { address: remoteAddress, port: remotePort, webSocket }
 }
 
@@ -203,16 +207,16 @@ function acceptWebSockets(
     portalSocket: (socket, request) => routes.portal.accept(socket, request),
     meshSocket:
       onMesh &&
-      ((socket, request, address) => onMesh(byteStreamOf(socket), { ...originOf(request.socket, true), address })),
+      ((socket, request, address) => onMesh(byteStreamOf(socket), { ...meshOriginOf(request.socket, true), address })),
   }
-  const served = Object.entries(handlers).map(([name, handler]) => {
+  const endpoints = Object.entries(handlers).map(([name, handler]) => {
     const route = ROUTES[name as SocketName]
     return { route, handler, webSockets: new WebSocketServer({ noServer: true, maxPayload: route.maxBodyBytes }) }
   })
   const onUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     socket.on('error', () => socket.destroy())
     const [path = ''] = (request.url ?? '').split('?', 1)
-    const found = served.find(({ route }) => route.paths.includes(path))
+    const found = endpoints.find(({ route }) => route.paths.includes(path))
     const refuse = (error: NestriError): void => {
       routes.onRefused(error.code)
       refuseUpgrade(socket, error)
@@ -241,5 +245,5 @@ function acceptWebSockets(
     server.on('clientError', (_error, socket) => socket.destroy())
     server.on('upgrade', onUpgrade)
   }
-  return served.map(({ webSockets }) => webSockets)
+  return endpoints.map(({ webSockets }) => webSockets)
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which requests may upgrade to WebSockets. A refusal is reported twice: in the response to the upgrade, which
-// browsers hide from the page, and when the page asks afterwards (lost-sockets.ts).
+// Decides which requests may upgrade to WebSockets. Browsers hide the response to a refused upgrade from the page, so
+// the page then asks for the reason with an ordinary request, which lost-sockets.ts answers from the same checks.
 
 import type { IncomingMessage } from 'node:http'
 import type { BlockList } from 'node:net'
@@ -29,8 +29,8 @@ interface CountedSocket {
 }
 
 /**
- * The limits on all open WebSockets, and on those of one IP address that have not presented a token yet. Authenticated
- * sockets have no limit per address, because all clients behind an untrusted proxy share one.
+ * The limits on all open WebSockets, and on those of one IP address that are not admitted yet. Admitted sockets have no
+ * limit per address, because all clients behind an untrusted proxy have the same address.
  */
 const LIMITS = { sockets: 8_192, unauthenticatedPerAddress: 512 }
 /** Limits how much of a client's Origin header an error quotes. */
@@ -62,8 +62,8 @@ export class Upgrades {
     }
     if (isClosing()) return new NestriError('ERR_DRAINING')
     // The mesh protocol has its own encryption, so its WebSocket needs no TLS.
-    const mode = ROUTES.meshSocket.paths.includes(path) ? undefined : plain
-    if (!mayBePlain(request, mode, path === '/runner' || path === TUNNEL_PATH || isGatewayRequest(request, path)))
+    const plainMode = ROUTES.meshSocket.paths.includes(path) ? undefined : plain
+    if (!mayBePlain(request, plainMode, path === '/runner' || path === TUNNEL_PATH || isGatewayRequest(request, path)))
       return new NestriError('ERR_PLAIN', { path })
     const problem = unready()
     if (problem?.code === 'ERR_EXPOSURE') return problem
@@ -77,9 +77,9 @@ export class Upgrades {
     const uncountAddress = (): void => {
       socket.off(ADMITTED, uncountAddress)
       socket.off('close', uncountAddress)
-      const left = (this.#unauthenticated.get(address) ?? 1) - 1
-      if (left <= 0) this.#unauthenticated.delete(address)
-      else this.#unauthenticated.set(address, left)
+      const remaining = (this.#unauthenticated.get(address) ?? 1) - 1
+      if (remaining <= 0) this.#unauthenticated.delete(address)
+      else this.#unauthenticated.set(address, remaining)
     }
     socket.once(ADMITTED, uncountAddress)
     socket.once('close', uncountAddress)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // One viewer on `WS /signal`: admits it, renegotiates whenever the room's media changes, and forwards its seat requests
-// to the room. The steps of a session run one at a time.
+// to the room. A queue handles the viewer's messages and the media changes one at a time.
 
 import {
   acceptsSurround,
@@ -75,7 +75,7 @@ export class ViewerSession {
   readonly #queue: SerialQueue
   readonly #openedAtMs: number = performance.now()
   #hasHello = false
-  #player: number | undefined
+  #playerNumber: number | undefined
   #joined: Joined | undefined
   #unwatchAccess: (() => void) | undefined
   #media: ViewerMedia | undefined
@@ -84,14 +84,14 @@ export class ViewerSession {
   #sections: ViewerSection[] = []
   #sdpSessionId = '0'
   #sdpVersion = 0
-  #negotiation = 0
+  #offerNumber = 0
   /** The number of the SDP offer that the viewer has not answered yet. */
   #pendingOffer: number | undefined
   /** Whether the room's media changed while an offer was pending, so that another offer must follow. */
   #needsNewOffer = false
-  readonly #move = new QuietMove()
+  readonly #quietMove = new QuietMove()
   readonly #offerGate = new OfferGate()
-  #timers: Partial<Record<'answer' | 'resume' | 'end', NodeJS.Timeout>> = {}
+  #timers: Partial<Record<'answer' | 'resume' | 'superseded', NodeJS.Timeout>> = {}
 
   constructor(socket: WebSocket, deps: ViewerSessionDeps) {
     this.#deps = deps
@@ -158,26 +158,27 @@ export class ViewerSession {
       throw new NestriError('ERR_ROOM_MOVED', { room: grant.room })
     const viewer = this.#asRoomViewer(grant, hello)
     // `welcome` must be the first message, so buffer what the room sends while the viewer joins.
-    const early: RelayToViewer[] = []
+    const beforeWelcome: RelayToViewer[] = []
     let welcomed = false
     const roomViewer: RoomViewer = {
       ...viewer,
       send: (message) => {
-        if (message.type === 'seats') this.#onSeats(message.seats.find(({ holder }) => holder === viewer.id)?.player)
+        if (message.type === 'seats')
+          this.#setPlayerNumber(message.seats.find(({ holder }) => holder === viewer.id)?.player)
         if (this.#offerGate.onMessage(message)) viewer.mediaChanged()
         if (welcomed) viewer.send(message)
-        else early.push(message)
+        else beforeWelcome.push(message)
       },
     }
     this.#unwatchAccess = this.#deps.registry.access.watch(grant.room, grant, (error) => this.#onRevoked(error))
     const room = this.#deps.registry.join(roomViewer, grant)
     this.#joined = { grant, room, viewer: roomViewer, pass: new ViewerPass(this.#deps, grant, hello.name) }
-    const tokens = await this.#joined.pass.tokens(room.seatOf(viewer.id), this.#player)
+    const tokens = await this.#joined.pass.tokens(room.seatOf(viewer.id), this.#playerNumber)
     const iceServers = await this.#deps.ice.for(viewer.id)
     if (this.#socket.closed) return
     this.#socket.send(welcomeOf(grant, tokens, iceServers))
     welcomed = true
-    for (const message of early) this.#socket.send(message)
+    for (const message of beforeWelcome) this.#socket.send(message)
     this.#timers.resume = setInterval(() => this.#queue.add(() => this.#renewResume()), RESUME_RENEW_MS)
     await this.#negotiate()
   }
@@ -186,7 +187,7 @@ export class ViewerSession {
     return {
       ...profileOf(grant, hello),
       sinceMs: this.#openedAtMs,
-      player: () => this.#player,
+      player: () => this.#playerNumber,
       renditionChanged: (rendition) => {
         if (hello.renditions === true) this.#socket.send({ type: 'rendition', rendition })
       },
@@ -201,11 +202,11 @@ export class ViewerSession {
   /** Ends the session. A viewer that has rejoined elsewhere keeps this video briefly, until its new video arrives. */
   #end(error: NestriError): void {
     const end = (): void => this.#socket.refuse(error, { final: true })
-    if (error.code === 'ERR_SUPERSEDED') this.#timers.end = setTimeout(end, SUPERSEDED_GRACE_MS)
+    if (error.code === 'ERR_SUPERSEDED') this.#timers.superseded = setTimeout(end, SUPERSEDED_GRACE_MS)
     else end()
   }
 
-  /** Leaves as `closed`, because a seat must not be reserved for a viewer who cannot return. */
+  /** Disconnects a revoked viewer. It leaves as `closed`, so that the room does not reserve its seat. */
   #onRevoked(error: NestriError): void {
     this.#joined?.room.leave(this.#joined.viewer, 'closed')
     this.#socket.refuse(error, { final: true })
@@ -216,7 +217,7 @@ export class ViewerSession {
     if (this.#joined === undefined) return
     const { viewer } = this.#joined
     this.#joined.room = room
-    this.#move.begin()
+    this.#quietMove.begin()
     this.#queue.add(async () => {
       if (this.#media !== undefined) room.addMedia(viewer, this.#media)
       await this.#negotiate()
@@ -224,7 +225,7 @@ export class ViewerSession {
   }
 
   #send(message: RelayToViewer): void {
-    if (message.type === 'room-state') this.#move.pass(message.state, () => this.#socket.send(message))
+    if (message.type === 'room-state') this.#quietMove.pass(message.state, () => this.#socket.send(message))
     else this.#socket.send(message)
   }
 
@@ -248,15 +249,15 @@ export class ViewerSession {
     await this.#renewResume()
   }
 
-  #onSeats(player: number | undefined): void {
-    if (player !== this.#player) this.#queue.add(() => this.#renewResume())
-    this.#player = player
+  #setPlayerNumber(player: number | undefined): void {
+    if (player !== this.#playerNumber) this.#queue.add(() => this.#renewResume())
+    this.#playerNumber = player
   }
 
   async #renewResume(): Promise<void> {
     if (this.#joined === undefined) return
     const { pass, room, viewer } = this.#joined
-    this.#socket.send({ type: 'resume-token', ...(await pass.tokens(room.seatOf(viewer.id), this.#player)) })
+    this.#socket.send({ type: 'resume-token', ...(await pass.tokens(room.seatOf(viewer.id), this.#playerNumber)) })
   }
 
   /** Sends an SDP offer for the room's current media, and opens a media connection first if necessary. */
@@ -315,9 +316,9 @@ export class ViewerSession {
 
   #offer(media: ViewerMedia, fresh: boolean): void {
     this.#sections = nextSections(this.#sections, media)
-    this.#negotiation++
+    this.#offerNumber++
     this.#sdpVersion++
-    this.#pendingOffer = this.#negotiation
+    this.#pendingOffer = this.#offerNumber
     const transport = filterCandidates(this.#deps.address, media.description)
     const sdp = writeViewerOffer({
       sessionId: this.#sdpSessionId,
@@ -327,7 +328,7 @@ export class ViewerSession {
       streams: 'apart',
     })
     const echoStreamId = media.echo?.sctpStreamParameters?.streamId ?? null
-    this.#socket.send({ type: 'offer', negotiation: this.#negotiation, fresh, sdp, echoStreamId })
+    this.#socket.send({ type: 'offer', negotiation: this.#offerNumber, fresh, sdp, echoStreamId })
     clearTimeout(this.#timers.answer)
     this.#timers.answer = setTimeout(() => this.#onConnectTimeout(media), CONNECT_TIMEOUT_MS)
   }
@@ -350,8 +351,8 @@ export class ViewerSession {
     if (this.#media !== media) return
     this.#deps.log.info({ viewer: this.#joined?.viewer.id, reason }, 'viewer media connection lost')
     this.#dropMedia()
-    // A superseded session gets no new media connection, which would take the input away from its successor.
-    if (this.#timers.end === undefined) await this.#negotiate()
+    // If the viewer has rejoined elsewhere, a new media connection here would take the input from its newer session.
+    if (this.#timers.superseded === undefined) await this.#negotiate()
   }
 
   #onConnectTimeout(media: ViewerMedia): void {
@@ -380,7 +381,7 @@ export class ViewerSession {
       this.#socket.refuse(error, draining ? { final: false, closeCode: CLOSE.goingAway } : { final: true })
       return
     }
-    // If a media worker died during this step, its closed transport already triggers a new connection.
+    // The step may have failed because a media worker died. #onMediaLost then opens a new connection, so do nothing.
     if (this.#media?.closed === true) return
     this.#deps.log.error({ err: error, viewer: this.#joined?.viewer.id }, 'viewer session failed: internal error')
     this.#socket.refuse(new NestriError('ERR_INTERNAL'), { final: false, closeCode: CLOSE.tryAgain })
@@ -390,8 +391,8 @@ export class ViewerSession {
     this.#queue.close()
     this.#unwatchAccess?.()
     clearInterval(this.#timers.resume)
-    clearTimeout(this.#timers.end)
-    this.#move.drop()
+    clearTimeout(this.#timers.superseded)
+    this.#quietMove.drop()
     this.#previousMedia?.close()
     this.#dropMedia()
     if (this.#joined !== undefined) this.#joined.room.leave(this.#joined.viewer, end)

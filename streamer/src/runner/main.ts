@@ -9,6 +9,7 @@ import { StreamHost } from '../stream/stream-host.ts'
 import { EarlyEncoder } from './early-encoder.ts'
 import { runRunner } from './run-runner.ts'
 
+// Switch off V8's optimizing compilers, now that the imports have loaded.
 stopOptimizing()
 const args = process.argv.slice(2)
 // The test modes are imported on demand, so that their code takes no memory in a running room.

@@ -71,7 +71,7 @@ export interface RoomOptions extends RunnerConfig {
   onChange: (change: StepChange) => void
   /** Follows the game's health. */
   tracker: GameHealthTracker
-  /** Ignores the result of the pod's own GPU trial. The doctor sets it. */
+  /** Whether to ignore the verdict of a GPU trial that this pod has already run. `--try-room` sets it. */
   repeatsTrial?: boolean
 }
 
@@ -91,7 +91,7 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const given = await givenOffers(settings, env)
   const path = serviceEnv(env, { runId: '', folder: '' }, '')['PATH'] ?? ''
   const runId = settings.runId === '' ? 'nestri-room' : settings.runId.slice(0, MAX_RUN_ID_CHARS)
-  // Kill what an earlier runner with this run ID left behind. The default ID is shared, so it identifies nothing.
+  // Kill what an earlier runner with this run ID left behind, unless it is the default ID, which other rooms share.
   if (settings.runId !== '') await killLeftovers(`${runId}-`, path)
   const markId = `${runId}-${randomBytes(MARK_RANDOM_BYTES).toString('hex')}`
   // Lock the home first, so that it is unlocked only after everything else has stopped.
@@ -152,7 +152,7 @@ function serveGamepads(
   if (reason !== '') log.warn(`players cannot use gamepads: ${reason}`)
   const byKernel = wantsKernelGamepads(settings, env)
   const { game } = partsOf(settings)
-  // Without a game of ours, only kernel gamepads are of use, because other programs do not preload our library.
+  // If the runner starts no game, only kernel gamepads work, because no other program preloads our gamepad code.
   if (ofStream.gamepads === undefined || !(game || byKernel)) return undefined
   const hasUnmappedSeat = gamepadBindings(settings.gamepadMapping).some((bindings) => bindings.length === 0)
   return startGamepadServer({
@@ -160,7 +160,7 @@ function serveGamepads(
     folder,
     atStart: game && hasUnmappedSeat ? settings.gamepads : 0,
     byKernel,
-    // Marks match by prefix, so a name that begins with `game` would be taken for one of the game's processes.
+    // The name is `pads` because marks match by prefix: `gamepads` would count as one of the game's processes.
     env: serviceEnv(env, mark, 'pads'),
     log,
   })
@@ -177,7 +177,7 @@ async function prepareGameLaunch(
     settings,
     gameEnv: gameEnv(env, mark, {}),
     serviceEnv: serviceEnv(env, mark, 'bus'),
-    // A Flatpak's command is fixed before the renderer is known. Preloading this library is harmless if a GPU draws.
+    // A Flatpak's command is built before the renderer is known, so preload for software drawing just in case.
     gamepadEnv: chosen.gpu === undefined ? withDrawingLibrary(gamepads.env, gamepads.env) : gamepads.env,
     folder: mark.folder,
     gpu: chosen.gpu,
@@ -193,15 +193,15 @@ async function prepareWindowsGame(
 ): Promise<WindowsLaunch | undefined> {
   const { flavor, launchCommand: command, workingDirectory } = settings
   if (flavor !== 'windows' || !partsOf(settings).game) return undefined
-  const own = gameEnv(env, mark, {})
-  const gameFolder = workingDirectory && (gameStart('', workingDirectory, own['HOME'] ?? '').cwd ?? '')
+  const baseEnv = gameEnv(env, mark, {})
+  const gameFolder = workingDirectory && (gameStart('', workingDirectory, baseEnv['HOME'] ?? '').cwd ?? '')
   const { game, prefix } = sessionIn(env) ?? {}
   return await prepareWindows({
     command,
     gameFolder,
     game,
     prefixName: prefix,
-    env: own,
+    env: baseEnv,
     gpu: chosen.gpu,
     signal,
     homeLost,
@@ -232,9 +232,9 @@ export function ignoredNames(env: Environment): string[] {
  */
 function chooseSoundServer({ audioCaptureMethod }: StreamSettings, path: string, log: App['log']): SoundServer {
   const wanted = audioCaptureMethod === 'pipewire' ? 'pipewire' : 'pulseaudio'
-  const taken = takeSoundServer(wanted, (program) => findProgram(program, path) !== undefined)
-  if (taken !== wanted && audioCaptureMethod === wanted) log.warn(otherSoundServer(wanted, taken))
-  return taken
+  const server = takeSoundServer(wanted, (program) => findProgram(program, path) !== undefined)
+  if (server !== wanted && audioCaptureMethod === wanted) log.warn(otherSoundServer(wanted, server))
+  return server
 }
 
 /** Returns which of desktop, sound server and game the runner must start for these settings. */
@@ -272,8 +272,12 @@ interface StepOptions extends RoomOptions, Examined {
   startGame: () => void
 }
 
-function completeGameEnv(own: Offers, { settings, gamepads, launch, windows }: StepOptions, drawing?: Drawing): Offers {
-  const game = withGamepads(windows?.env(own) ?? own, gamepads)
+function completeGameEnv(
+  baseEnv: Offers,
+  { settings, gamepads, launch, windows }: StepOptions,
+  drawing?: Drawing,
+): Offers {
+  const game = withGamepads(windows?.env(baseEnv) ?? baseEnv, gamepads)
   return launch?.env(drawing?.renderer === 'software' ? withSoftwareDrawing(game, gamepads.env, settings) : game) ?? {}
 }
 
@@ -311,7 +315,7 @@ interface SharedParts {
 function roomStreamStep(options: StepOptions, shared: SharedParts, mark: Mark, log: App['log']): Step {
   const { settings, env, openStream, encoder, chosen, gamepads, onChange } = options
   const { reporter, pauser, emulatorRequests, screen, drawing } = shared
-  let isFirst = true
+  let isFirstOpen = true
   return streamStep({
     open: (offers, onStatus) => {
       const config = streamConfig(env, mark, offers)
@@ -324,15 +328,16 @@ function roomStreamStep(options: StepOptions, shared: SharedParts, mark: Mark, l
       }
       config.onEmulatorRequest = emulatorRequests.take.bind(emulatorRequests)
       config.spawnEncoder = encoder && ((wanted) => encoder.take(wanted))
-      // Without an encoder fallback the room may still fail after admission, so its game waits for the first video.
+      // Start the game as soon as the relay admits the runner, but only if the encoder may fall back. Otherwise the
+      // room can still fail for lack of an encoder, so `onState` starts the game at the first video.
       if (settings.encoderFallback === 'allow') config.onAdmitted = options.startGame
       config.setDesktopLayout = ownLayoutSwitcher(
         settings,
         { ...serviceEnv(env, mark, 'desktop'), ...offers },
         log,
-        isFirst,
+        isFirstOpen,
       )
-      isFirst = false
+      isFirstOpen = false
       const roomConfig = { ...desktopConfig(screen, drawing(), chosen.gpu), ...gameConfig(options, mark, drawing()) }
       return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...roomConfig }, onStatus)
     },

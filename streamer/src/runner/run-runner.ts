@@ -21,7 +21,10 @@ const CLOSE_DEADLINE_MS = 3_000
 
 interface RunnerOptions {
   encoder?: EarlyEncoder
-  /** The command line. The runner only warns about it, because an image's CMD arrives here and starts no game. */
+  /**
+   * The runner's arguments, which it ignores. It warns about them, because somebody who names a game in an image's CMD
+   * would otherwise not learn why the game does not start.
+   */
   args?: readonly string[]
 }
 

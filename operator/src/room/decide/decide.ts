@@ -26,8 +26,8 @@ export function decide(observed: Observed, wokenAt?: RelayView): Plan {
   const { room } = observed
   if (room.metadata.deletionTimestamp !== undefined) return planOfDeleted(observed)
   // A restored room waits for the relay that signed its links, because no other relay would accept them.
-  const usable = awaitedRelay(observed) === undefined ? observed : { ...observed, relays: [] }
-  const plan = withSigner(usable, decideSession(usable, wokenAt))
+  const withUsableRelays = awaitedRelay(observed) === undefined ? observed : { ...observed, relays: [] }
+  const plan = withSigner(withUsableRelays, decideSession(withUsableRelays, wokenAt))
   const deletePod = plan.deletePod ?? removalOfRestored(observed.pod) ?? removalOfBackupReader(observed)
   return { ...plan, deletePod, annotations: annotationsOf(observed, plan.status) }
 }

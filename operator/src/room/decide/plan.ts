@@ -47,7 +47,7 @@ const MAX_NOTE_CHARS = 1_000
 export interface Plan {
   /** A claim to detach from the room, so that it survives the room's deletion. */
   retain: PersistentVolumeClaim | undefined
-  /** The parts of the status that a backup must keep, as annotations. If missing, the annotations stay as they are. */
+  /** The parts of the status that a backup must keep, as annotations. If undefined, no annotation changes. */
   annotations?: Annotations
   /** The status that the room should have. */
   status: RoomStatus
@@ -95,22 +95,22 @@ export function planOfDeleted(observed: Observed): Plan {
 
 /** Plans for a room that has already failed. The failure stays in its status, and a pod that still runs is stopped. */
 export function planOfFailed(observed: Observed): Plan {
-  return { ...basePlan(observed, failedStatus(observed)), ...releaseOfHeldPod(observed) }
+  return { ...basePlan(observed, failedStatus(observed)), ...releaseOfFailedPod(observed) }
 }
 
 /** Plans a suspension: the pod is deleted, the volume stays, and the room's place at the relay becomes free. */
 export function planOfSuspended(observed: Observed, status: RoomStatus): Plan {
-  return { ...planOfEnd(observed, status), ...releaseOfPod(observed) }
+  return { ...planOfEndedSession(observed, status), ...releaseOfPod(observed) }
 }
 
 /** Plans for a room that should run. If its session has just ended, the plan stops the pod instead. */
 export function planOf(observed: Observed, situation: Situation, status: RoomStatus): Plan {
   const { relay, runner, placement, stream, lifecycle } = situation
   if (lifecycle.kind !== 'goesOn') {
-    return { ...planOfEnd(observed, status), deletePod: runner.remove, ...releaseOfHeldPod(observed) }
+    return { ...planOfEndedSession(observed, status), deletePod: runner.remove, ...releaseOfFailedPod(observed) }
   }
   const create = newPodOf(observed, situation)
-  const movesAtMs = relay.kind === 'waiting' && relay.lostAtMs > observed.nowMs ? relay.lostAtMs : undefined
+  const mayChangeRelayAtMs = relay.kind === 'waiting' && relay.lostAtMs > observed.nowMs ? relay.lostAtMs : undefined
   return {
     retain: claimToRetain(observed),
     status,
@@ -119,14 +119,14 @@ export function planOf(observed: Observed, situation: Situation, status: RoomSta
       runner.state === 'ended' ? observed.pod && stopPatchOf(observed.pod) : podPatchOf(observed, runner, stream),
     discardClaim: claimToReplace(observed),
     access: create === undefined && observed.pod === undefined ? undefined : accessOf(relay, runner.epoch),
-    saves: areSavesWanted(observed, create !== undefined || isYetToStart(runner)),
+    saves: needsSavesClaimWrite(observed, create !== undefined || isYetToStart(runner)),
     networkPolicy: policyOf(observed, status, create !== undefined),
     create,
     nextGpu: nextGpuOf(observed, runner, create),
     events: eventsOf(observed.room, status),
     wakeAtMs: earliest(
       lifecycle.untilMs,
-      movesAtMs,
+      mayChangeRelayAtMs,
       runner.wakeAtMs,
       stream.wakeAtMs,
       placement.wakeAtMs,
@@ -150,9 +150,9 @@ function basePlan(observed: Observed, status: RoomStatus): Plan {
   }
 }
 
-function planOfEnd(observed: Observed, status: RoomStatus): Plan {
+function planOfEndedSession(observed: Observed, status: RoomStatus): Plan {
   const events = eventsOf(observed.room, status)
-  return { ...basePlan(observed, status), saves: areSavesWanted(observed, false), events }
+  return { ...basePlan(observed, status), saves: needsSavesClaimWrite(observed, false), events }
 }
 
 /** Deletes the room's pod, if it has one. */
@@ -164,10 +164,11 @@ function releaseOfPod(observed: Observed): Partial<Plan> {
 }
 
 /**
- * Frees the resources of a failed room's pod. A pod that has terminated is kept for its log. If only its runner has
- * ended, its other containers get until a deadline to stop. Any other pod is deleted.
+ * Frees the resources of a failed room's pod. A pod that has terminated is kept for its log. If only the runner has
+ * ended, the pod's other containers are told to stop, and the pod is deleted if they miss their deadline. Any other pod
+ * is deleted at once.
  */
-function releaseOfHeldPod(observed: Observed): Partial<Plan> {
+function releaseOfFailedPod(observed: Observed): Partial<Plan> {
   const pod = ownPod(observed)
   if (pod === undefined || isTerminal(pod)) return {}
   const wakeAtMs = hasEnded(pod) ? stopDeadlineMs(observed, pod) : 0
@@ -175,8 +176,8 @@ function releaseOfHeldPod(observed: Observed): Partial<Plan> {
 }
 
 /**
- * Whether the pod exists but has not started. Kubernetes protects a claim only once its pod has a node, so the claim
- * may be deleted meanwhile and must then be created again.
+ * Whether the pod exists but has not started. Kubernetes protects a claim from deletion only once its pod has a node,
+ * so such a pod may lose its claim, which must then be created again.
  */
 function isYetToStart({ state }: Runner): boolean {
   return ['unplaced', 'starting', 'mounting', 'stuck'].includes(state)
@@ -238,7 +239,7 @@ function accessOf(relay: RoomRelay, epoch: number): Access | undefined {
 }
 
 /** Whether the claim for saved games must be created, or expanded to the size in the spec. */
-function areSavesWanted({ room, saves: { claim } }: Observed, podNeedsClaim: boolean): boolean {
+function needsSavesClaimWrite({ room, saves: { claim } }: Observed, podNeedsClaim: boolean): boolean {
   const size = savesSize(room)
   if (size === undefined) return false
   if (claim === undefined) return podNeedsClaim
@@ -250,16 +251,18 @@ function areSavesWanted({ room, saves: { claim } }: Observed, podNeedsClaim: boo
 
 /**
  * The events for a change of status: the stream has started, a new problem needs action, the game has crashed, or the
- * room was suspended or resumed. The steps in between get no event.
+ * room was suspended or resumed. Other changes of a condition get no event.
  */
 function eventsOf(room: Room, status: RoomStatus): RecordedEvent[] {
   const crash = crashEvent(room, status)
-  const others = ((status.conditions ?? []) as Condition[]).flatMap((condition) => {
+  const conditionEvents = ((status.conditions ?? []) as Condition[]).flatMap((condition) => {
     const before = conditionOf(room.status?.conditions as Condition[] | undefined, condition.type)
     const hasChanged = before?.reason !== condition.reason && condition.type !== 'Ready'
     return hasChanged ? (eventOf(condition, before, status) ?? []) : []
   })
-  return crash === undefined ? others : [...others.filter(({ reason }) => reason !== crash.reason), crash]
+  return crash === undefined
+    ? conditionEvents
+    : [...conditionEvents.filter(({ reason }) => reason !== crash.reason), crash]
 }
 
 /** Each crash gets an event, although the condition stays the same from one to the next. */

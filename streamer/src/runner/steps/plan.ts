@@ -51,7 +51,7 @@ export function roomRules(parts: RoomParts, onExit: 'restart' | 'end' = 'restart
     }))
 }
 
-/** The state of one step. `failures` counts its consecutive unrequested exits soon after a start. */
+/** The state of one step. `failures` counts how often in a row the step has failed before running for `goodRunMs`. */
 export type StepState =
   | { kind: 'waiting'; failures: number }
   | { kind: 'starting'; failures: number }
@@ -86,7 +86,7 @@ export interface EndInfo {
   inOrder: boolean
   /** Whether the step has finished its work, as an installer does. The room then ends, however short the run was. */
   isDone?: boolean | undefined
-  /** Another step that this one could not reach, although its processes still run. That step is restarted. */
+  /** A step whose processes still run, but which the exited step could not reach. The unreachable step is restarted. */
   lacks?: StepId | undefined
 }
 
@@ -113,7 +113,7 @@ export const STEP_RESTARTS = { baseMs: 500, maxMs: 30_000, goodRunMs: 60_000 }
 export const PLAYED_MS = 2_000
 /** The room gives up on a step that has never been ready after this many consecutive failures. */
 export const MAX_EARLY_FAILURES = 5
-/** The lower limit for a game whose exit ends the room, as in a library, because its player is waiting meanwhile. */
+/** Replaces MAX_EARLY_FAILURES for a game whose exit ends the room, as in a library, where its player is waiting. */
 const MAX_FAILED_GAME_STARTS = 3
 
 /** Returns the state before the start: every step waits, and every gate is closed. */
@@ -129,8 +129,8 @@ export function initialState(rules: readonly StepRule[]): RoomState {
  */
 export function next(state: RoomState, event: RoomEvent, nowMs: number, random: number): Transition {
   const applied = apply(state, event, nowMs, random)
-  const settled = applied.state.ending ? stopLast(applied.state) : startWaiting(applied.state, nowMs)
-  return { state: settled.state, effects: [...applied.effects, ...settled.effects] }
+  const followUp = applied.state.ending ? stopNextInReverse(applied.state) : startWaiting(applied.state, nowMs)
+  return { state: followUp.state, effects: [...applied.effects, ...followUp.effects] }
 }
 
 /** Returns when the next `tick` event is due, in monotonic ms. Undefined if no retry is pending. */
@@ -179,7 +179,7 @@ function applyExit(
   if (isDone === true) return endRoom(state, 'finish', id)
   const ranMs = step.kind === 'ready' ? nowMs - step.sinceMs : 0
   const wasQuit = id === 'game' && inOrder && ranMs >= PLAYED_MS
-  if (lacks === undefined && endsRoom(state, id)) return endRoom(state, wasQuit ? 'finish' : 'give-up', id)
+  if (lacks === undefined && exitEndsRoom(state, id)) return endRoom(state, wasQuit ? 'finish' : 'give-up', id)
   if (wasQuit) {
     return {
       state: withStep(state, id, { kind: 'waiting', failures: 0 }),
@@ -188,8 +188,8 @@ function applyExit(
   }
   const { earlyEnds: failures, waitMs } = restartAfter({ ranMs, earlyEnds: step.failures }, STEP_RESTARTS, random)
   if (fatal || isOutOfAttempts(state, id, failures)) return endRoom(state, 'give-up', id)
-  const waiting = withStep(state, id, { kind: 'backoff', failures, untilMs: nowMs + waitMs })
-  const stopped = stopDependants(waiting, id)
+  const inBackoff = withStep(state, id, { kind: 'backoff', failures, untilMs: nowMs + waitMs })
+  const stopped = stopDependants(inBackoff, id)
   return { state: stopped.state, effects: [{ type: 'retry', step: id, waitMs }, ...stopped.effects] }
 }
 
@@ -198,7 +198,7 @@ function isOutOfAttempts({ rules, everReady }: RoomState, id: StepId, failures: 
   return failures >= limit && !everReady.includes(id)
 }
 
-function endsRoom({ rules, steps }: RoomState, id: StepId): boolean {
+function exitEndsRoom({ rules, steps }: RoomState, id: StepId): boolean {
   return steps[id]?.kind === 'ready' && rules.some((rule) => rule.id === id && rule.endsRoom)
 }
 
@@ -252,7 +252,7 @@ function canStart(state: RoomState, rule: StepRule): boolean {
 }
 
 /** Stops the last step that still runs, so that steps stop one at a time. Emits `done` when none is left. */
-function stopLast(state: RoomState): Transition {
+function stopNextInReverse(state: RoomState): Transition {
   let result = state
   for (const { id } of state.rules.toReversed()) {
     const step = result.steps[id]

@@ -27,6 +27,7 @@ export class Supervisor implements AsyncDisposable {
   readonly ended: Promise<void>
   readonly #options: Required<SupervisorOptions>
   readonly #running = new Map<StepId, RunningStep>()
+  /** The variables, such as DISPLAY, that each ready step gives to the steps that start after it. */
   readonly #offers = new Map<StepId, Offers>()
   /** The last exit of each step, for the messages about retrying it or giving up. */
   readonly #lastExits = new Map<StepId, StepEnd>()
@@ -100,19 +101,20 @@ export class Supervisor implements AsyncDisposable {
 
   #onRetry(step: StepId, waitMs: number): void {
     const { reason = '', inOrder = false, output } = this.#lastExits.get(step) ?? {}
-    // A restart without a delay means that the player quit the game, so its last output shows no error.
-    const shown = waitMs === 0 || output === undefined ? {} : { output }
-    this.#options.log.warn({ step, reason, waitMs, ...shown }, 'step ended, starting it again')
-    this.#options.onChange({ step, state: inOrder ? 'ended' : 'failed', reason, againInMs: waitMs, ...shown })
+    // A restart without a delay means that the player quit the game. Nothing failed, so leave the game's output out.
+    const outputField = waitMs === 0 || output === undefined ? {} : { output }
+    this.#options.log.warn({ step, reason, waitMs, ...outputField }, 'step ended, starting it again')
+    this.#options.onChange({ step, state: inOrder ? 'ended' : 'failed', reason, againInMs: waitMs, ...outputField })
   }
 
   #giveUp(step: StepId): void {
     const { reason = 'unknown', fatal, cause, output } = this.#lastExits.get(step) ?? {}
     this.#options.onChange({ step, state: 'failed', reason, ...(output && { output }) })
     const program = this.#step(step)?.programs[0] ?? step
-    // On a cluster, the room's condition shows only this error, so add the last line of output unless it has one.
-    const last = reason.includes(': ') ? undefined : output?.at(-1)
-    const status = `${reason.replace(/^ended (with|by) /, '')}${last === undefined ? '' : `: ${last}`}`
+    // On a cluster, the room's condition shows only this error. So append the step's last line of output, unless the
+    // reason already has a detail after a colon.
+    const lastLine = reason.includes(': ') ? undefined : output?.at(-1)
+    const status = `${reason.replace(/^ended (with|by) /, '')}${lastLine === undefined ? '' : `: ${lastLine}`}`
     this.#outcome.reject(fatal ?? cause ?? new NestriError('ERR_PROGRAM_EXIT', { program, status }))
   }
 
@@ -124,7 +126,7 @@ export class Supervisor implements AsyncDisposable {
     const running = step.start(offers)
     this.#running.set(id, running)
     running.ready.then(
-      (given) => this.#onReady(id, running, given),
+      (offered) => this.#onReady(id, running, offered),
       (error: unknown) => this.#options.log.debug({ step: id, reason: messageOf(error) }, 'step did not become ready'),
     )
     running.ended.then(
