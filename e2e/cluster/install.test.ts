@@ -45,6 +45,11 @@ const SMALL_ROOM = {
 /** Commands that only read. Their output may need some seconds to settle. */
 const READS = /^(kubectl get|node scripts\/nestri\.mjs status) /
 
+interface Dashboard {
+  title: string
+  panels: { title: string; targets: { expr: string }[] }[]
+}
+
 interface Pod {
   metadata: { name: string }
   status: { podIP: string }
@@ -74,13 +79,13 @@ async function type(script: string): Promise<string> {
     .replace(String.raw`amd\.com/gpu`, RESOURCE.replace('.', String.raw`\.`))
     .replace('--set sandbox.enforce', `--set 'gpu.resources.amd={${RESOURCE}}' $&`)
     .replace('examples/gpu-room.yaml', room)
-    // The test card draws nothing, which the status rightly reports as a fault.
+    // As the page shows, the status asks for a backup, and so exits with 1.
     .replace(/nestri\.mjs status .*/, '$& || [ $? = 1 ]')
   // A terminal also shows the progress of a build.
   return await typeCommands(suite, registry, script.startsWith('npm ') ? `exec 2>&1; ${adapted}` : adapted)
 }
 
-/** Types the commands of a step, and returns the output of the last one. */
+/** Types the commands of a step, and compares each output with the page. */
 async function follow(number: number, afterEach?: (printed: string) => Promise<void>): Promise<void> {
   const own = blocks.filter(({ heading }) => heading.startsWith(`${number}. `))
   assert.ok(own.length > 1, `${PAGE} has no step ${number}`)
@@ -153,11 +158,16 @@ describe(PAGE, () => {
   step("turns monitoring on, and the installed dashboard's panels have the page's values", async () => {
     await addStack()
     await follow(6)
-    const maps = await kubectl.list<{ data: object }>(NAMESPACE, ['configmaps', '-l', 'grafana_dashboard'])
-    const { panels } = maps
-      .flatMap(({ data }) => Object.values(data))
-      .map((text) => JSON.parse(text))
-      .find(({ title }) => title === 'Nestri / Rooms')
+    const maps = await kubectl.list<{ data: Record<string, string> }>(NAMESPACE, [
+      'configmaps',
+      '-l',
+      'grafana_dashboard',
+    ])
+    const { panels } =
+      maps
+        .flatMap(({ data }) => Object.values(data))
+        .map((text) => JSON.parse(text) as Dashboard)
+        .find(({ title }) => title === 'Nestri / Rooms') ?? assert.fail('the dashboard is not installed')
     await using prometheus = await startPrometheus([
       ...(await targetsOf('nestri-operator', 'nestri-operator-metrics', 'metrics')),
       ...(await targetsOf('nestri-relay', 'nestri/nestri-relays', 'metrics')),
@@ -165,7 +175,7 @@ describe(PAGE, () => {
     const rows = [...(await readFile(ROOT + PAGE, 'utf8')).matchAll(/^\| ([\w ]+) \| (\d+) \|$/gm)]
     assert.equal(rows.length, 4)
     for (const [, title, value] of rows) {
-      const query = panels.find((panel) => panel.title === title).targets[0].expr.replaceAll(/\$\w+/g, '.*')
+      const query = panels.find((panel) => panel.title === title)?.targets[0]?.expr.replaceAll(/\$\w+/g, '.*') ?? ''
       await until(`${value} in ${title}`, async () => (await prometheus.query(query))[0]?.value[1] === value)
     }
   })

@@ -11,7 +11,7 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url))
 const CONTAINERFILES = ['images/runner-retroarch/Containerfile', 'images/runner-roms/Containerfile']
 /** The first list is installed from Debian 13, and the second from Debian 12. */
 const PACKAGE_LIST = /(^ +libretro-\S+ \\\n)+/gm
-const SYSTEM_LIST = /(?<=image\s+has\s+cores\s+for\s+)\S[^.]*/
+const SYSTEM_LIST = /(?<=(?:image\s+has|have)\s+cores\s+for\s+)\S[^.]*/
 
 /** @throws {Error} unless the text has exactly two lists of cores */
 export function withCorePackages(containerfile: string, records: readonly RomSystem[]): string {

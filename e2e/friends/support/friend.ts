@@ -35,7 +35,7 @@ export function roomFile(lab: Lab): string {
 }
 
 export async function linksOf(command: Command): Promise<Room> {
-  const [play, watch, own] = [/^ +Play +(\S+)$/, /^ +Watch +(\S+)$/, /^ +(?:Local|Yours) +(\S+)$/]
+  const [play, watch, own] = [/^ +Play +(\S+)$/, /^ +Watch +(\S+)$/, /^ +(?:At home|Yours) +(\S+)$/]
   return { ...command, play: await command.says(play), watch: await command.says(watch), own: await command.says(own) }
 }
 

@@ -97,7 +97,7 @@ export class FriendLinks {
       own:
         internet === undefined
           ? { title: 'Yours', links: [linkOf('host')] }
-          : { title: 'Local', links: [linkOf('host', this.#host.plan.origins[0])] },
+          : { title: 'At home', links: [linkOf('host', this.#host.plan.origins[0])] },
       code: linkOf('play'),
       notes: linkNotes({
         notes: [...notes, ...(internet?.notes ?? []), ...proxyNotes(this.#host.input)],

@@ -112,7 +112,7 @@ test('an overflow that would take long to retransmit is healed by one key frame'
   assert.equal(result.keyFrames, 1)
 })
 
-/** Replays what the relay logged as `line measured`. The line of `bench:lines` with that name begins at 0 ms. */
+/** Replays what the relay logged as `connection measured`. The line of `bench:lines` with that name begins at 0 ms. */
 function replay(name: string) {
   const file = readFileSync(new URL(`../../test/recorded-feedback/${name}.csv`, import.meta.url), 'utf8')
   const [keys = [], ...rows] = file
