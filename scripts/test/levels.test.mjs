@@ -12,6 +12,11 @@ const ofCi = ROWS.filter(({ level }) => level === 'ci')
 const REMEDY = 'make a test faster, or give it a later level'
 
 test('CI is within its budget', () => {
+  assert.deepEqual(
+    ofCi.filter(({ seconds }) => seconds === undefined).map(({ file }) => file),
+    [],
+    'these have no time: run them, and then npm test -- --record-times',
+  )
   const minutes = ciMinutes(ofCi) + BUDGETS.ci.outsideRows
   assert.ok(minutes <= BUDGETS.ci.total, `${minutes.toFixed(1)} minutes: ${REMEDY}`)
 })
