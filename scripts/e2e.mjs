@@ -51,7 +51,8 @@ const USAGE = `Usage: npm run e2e -- [--only JOURNEY[,JOURNEY] | --changed [REV]
 
 Starts a Kubernetes on this machine, as root, and runs the journeys of e2e/cluster on it. Without --only, it first tests
 the node, the images, the chart and the operator. With KUBECONFIG set, it runs the journeys on that cluster and nothing
-else. That cluster must accept images from files (npm run cluster, kind, k3d).
+else. That cluster must accept images from files (npm run cluster, kind, k3d). The journeys install and upgrade-page
+change the node, so they need KUBECONFIG unset.
 
 --only JOURNEY  run only these journeys: ${[...journeys, MACHINE, CHART].join(', ')}
 --changed [REV] run only the tests that changes since REV can affect (default: origin/main)
@@ -284,7 +285,9 @@ async function main(options) {
   }
   await setupOrExit('test')
   await setupOrExit('cluster')
-  const chosen = needsCluster ? [...parts, ...select(registryImages(options)), phases.prepare, ...onCluster] : parts
+  // Otherwise a first run with --only would have to compile Kubernetes within the deadline of `prepare`.
+  const first = parts.length === 0 && !process.env.KUBECONFIG ? [toolsOf(options)] : parts
+  const chosen = needsCluster ? [...first, ...select(registryImages(options)), phases.prepare, ...onCluster] : parts
   const cleanUp = needsCluster ? phases.clean : undefined
   const again = (name) => {
     const only = [MACHINE, CHART].includes(name) ? [name] : onCluster.find((phase) => phase.name === name)?.tests.files

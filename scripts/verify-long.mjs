@@ -11,6 +11,7 @@ import { filesOf, LEVELS, longMinutes, partsOfLevel } from './test/levels.mjs'
 import { parts } from './test/long-parts.mjs'
 import { cleanCommit, readPassed, recordResult, remaining } from './test/passed-parts.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
+import { RELEASE_VARIABLE } from './test/slow.mjs'
 
 const RESULTS = join(root, 'build', 'verify-long.json')
 /** Twice a part's budget: its first run also fills caches. */
@@ -88,6 +89,10 @@ function choose({ only, restart, level }, commit) {
     : wrong(`"${unknown}" is not a part`)
 }
 
+function againCommand({ name, again }) {
+  return again ?? `npm run verify:long -- --only ${name.split(' ')[0]}`
+}
+
 /** Says whether the run proves its commit, and returns the exit status. */
 function concludeRelease(failed, commit, ms) {
   const isProven = failed === 0 && commit !== undefined && cleanCommit(root) === commit
@@ -104,13 +109,16 @@ async function main(options) {
   const commit = cleanCommit(root)
   if (options.status) return void process.stdout.write(status(commit))
   const chosen = choose(options, commit)
+  // With a cluster of the user's, `npm run e2e` would leave out the journeys that change a node.
+  if (level !== undefined) delete process.env.KUBECONFIG
+  if (level === 'release') process.env[RELEASE_VARIABLE] = '1'
   if (level === 'ci') process.exit(spawnSync(join(root, '.ci', 'run'), { stdio: 'inherit' }).status ?? 1)
   if (commit === undefined) process.stdout.write('the clone has uncommitted changes, so no pass is recorded\n')
   const startedMs = Date.now()
   await setupOrExit('test')
   const run = {
     startedMs,
-    again: (name) => `npm run verify:long -- ${name === 'builds' ? '--level release' : `--only ${name.split(' ')[0]}`}`,
+    again: (name) => againCommand(chosen.find((part) => part.name === name) ?? { name }),
     // The level release passes only as a whole.
     onResult: (row) =>
       level === 'release' || recordResult(RESULTS, row, cleanCommit(root) === commit ? commit : undefined),

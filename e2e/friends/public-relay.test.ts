@@ -73,7 +73,7 @@ test("links survive restarts of room and relay, also a player's invitation, and 
   await before[Symbol.asyncDispose]()
   await relay[Symbol.asyncDispose]()
   const again = lab.nestri(lab.server, ['relay', '--public', '--acme-url', 'https://11.0.0.250:14000/dir'])
-  await again.says(/^Sites: home\./)
+  await again.says(/^Homes: home\./)
   assert.doesNotMatch(again.lines.join('\n'), /issued|key=/)
   const after = await startRoom(lab, ['--relay'])
   assert.deepEqual([after.play, after.watch], [before.play, before.watch])

@@ -104,7 +104,7 @@ for (const { commit, folder } of releases) {
       assert.partialDeepStrictEqual(await answerTo(read(copy.path, 'revoked')), { code: 'ERR_TOKEN_UNKNOWN' })
     }
     await using relay = startPublicRelay(copy.path, port)
-    assert.equal(await printed(relay, /Sites: (\w+)/), 'home')
+    assert.equal(await printed(relay, /Homes: (\w+)/), 'home')
     await assertLinksOpen()
     await using home = startHome(copy.path)
     await printed(home, new RegExp(`/#(${links[0]?.secret})`))

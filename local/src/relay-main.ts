@@ -120,7 +120,7 @@ async function serve(values: Values, { stack, signal }: App): Promise<void> {
   await (service ? Promise.race([first, pause(FIRST_CHECK_MS, signal)]) : first)
   if (isFirst && !service) await printLine('home')
   screen.line(
-    `Sites: ${(await listHomes(keys)).join(', ') || 'none'}. nestri relay --add-home NAME prints the relay key for another.`,
+    `Homes: ${(await listHomes(keys)).join(', ') || 'none'}. nestri relay --add-home NAME prints the relay key for another.`,
   )
   screen.run()
   presence.ready({ addresses: () => (served === undefined ? [] : [`${served}/`]), sessions: () => [] })

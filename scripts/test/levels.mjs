@@ -2,6 +2,7 @@
 // @ts-check
 // The three levels of tests: what each one runs, and how long its rows may take. table.txt gives each row its level.
 
+import { basename } from 'node:path'
 import { parts } from './long-parts.mjs'
 import { journeys, program } from './part.mjs'
 import { isLeftOver, runsInRelease } from './slow.mjs'
@@ -43,6 +44,7 @@ export function partsOfLevel(level) {
       name: 'builds',
       what: 'Kubernetes, the images and the virtual machine',
       commands: [program('e2e.mjs', '--build'), ...builds.values()],
+      again: 'npm run verify:long -- --level release',
       isRequired: true,
     },
     {
@@ -50,6 +52,7 @@ export function partsOfLevel(level) {
       what: 'the slow tests of npm run e2e, and all journeys on one cluster',
       options: { long: false },
       commands: [program('e2e.mjs', '--beyond-ci', '--also', named.join())],
+      again: `npm run e2e -- --beyond-ci --also ${named.map((file) => basename(file, '.test.ts')).join()}`,
       covers: [...named, ...shared.filter(runsBeyondCi)],
     },
     ...own.filter((part) => !onCluster.includes(part)),

@@ -30,8 +30,9 @@ export const tests = (files, atOnce = 1) => ({
 })
 
 /**
- * @typedef {Omit<import('./phases.mjs').Phase, 'deadlineMs'> & {group?: string, beforeJourneys?: string[][]}} Part `group` is a second
- *   name for `--only`, which several parts share. `beforeJourneys` is set if its rows need a cluster: its other commands
+ * @typedef {Omit<import('./phases.mjs').Phase, 'deadlineMs'> & {group?: string, beforeJourneys?: string[][], again?: string}} Part
+ *   `group` is a second name for `--only`, which several parts share. `beforeJourneys` is set if its rows need a cluster:
+ *   its other commands. `again` is the command that repeats it, if `--only` does not
  */
 
 /**

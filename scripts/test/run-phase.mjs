@@ -10,7 +10,7 @@ import { passOnIdleness } from '../setup/idleness.mjs'
 import { compileCache, logFolder, node24, root } from '../setup/paths.mjs'
 import { batchesOf, writeBatches } from './batches.mjs'
 import { filesToRun } from './select.mjs'
-import { emptyRunProblem, skipOptions } from './slow.mjs'
+import { emptyRunProblem, RELEASE_VARIABLE, runsInRelease, skipOptions } from './slow.mjs'
 import { mayRetry } from './timed.mjs'
 import { logTime, longestFirst } from './times.mjs'
 
@@ -119,9 +119,11 @@ function testCommand({ tests: { timeoutMs, nodeFlags = [] } }, files, options, s
  * Runs test files each within a deadline of its own: one that hangs does not cost the others. `atOnce` of them run at the
  * same time (default 1), and `beside` them those that mostly wait; then what each writes is shown when it has ended. A file
  * in which only timed media tests failed runs once more at the end, alone, and is reported as unsteady if it passes.
+ * The level release repeats nothing.
  */
 async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
   const { fileDeadlineMs, atOnce = 1, beside = [], alone = [] } = phase.tests
+  const isRelease = process.env[RELEASE_VARIABLE] === '1'
   const runFile = async (file, title, output) => {
     const ownDeadlineAtMs = Date.now() + (options.long ? fileDeadlineMs * 4 : fileDeadlineMs)
     const deadlineAtMs = Math.min(ownDeadlineAtMs, phaseDeadlineAtMs)
@@ -130,8 +132,8 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
     const name = `test-${file.replaceAll('/', '-')}`
     const startedMs = Date.now()
     const counted = await runCounting(name, makeCommand, options, deadlineAtMs, output)
-    // On another machine than CI's, a whole file may have to skip.
-    const problem = options.isCi ? emptyRunProblem(file, counted) : undefined
+    // Outside CI and the level release, a whole file may have to skip.
+    const problem = options.isCi || (isRelease && runsInRelease(file)) ? emptyRunProblem(file, counted) : undefined
     const result = problem === undefined ? counted : { ...counted, failed: 1, why: [problem] }
     if (result.failed === 0) logTime(file, Date.now() - startedMs, options)
     if (output !== undefined) process.stdout.write(Buffer.concat([Buffer.from(`-- ${title}\n`), ...output]))
@@ -158,7 +160,7 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
   }
   await Promise.all([...Array.from({ length: atOnce }, () => runAll(waiting)), runAll(quiet)])
   for (const file of files.filter((one) => alone.includes(one))) results.set(file, await runFile(file, file))
-  for (const file of results.keys()) await runAgain(file)
+  if (!isRelease) for (const file of results.keys()) await runAgain(file)
   const all = [...results.values()]
   const sum = (key) => all.reduce((total, result) => total + result[key], 0)
   const list = (key) => all.flatMap((result) => result[key] ?? [])

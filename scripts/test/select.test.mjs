@@ -108,5 +108,6 @@ test('a file of CI that skips all its tests is a failure', () => {
   const nothing = { passed: 0, failed: 0 }
   assert.match(emptyRunProblem('relay/test/whip.test.ts', nothing), /ran no test/)
   assert.equal(emptyRunProblem('relay/test/whip.test.ts', { passed: 1, failed: 0 }), undefined)
+  assert.match(emptyRunProblem('e2e/sandbox/files.test.ts', nothing), /says release/)
   assert.equal(emptyRunProblem('e2e/local/fuzz.test.ts', nothing), undefined)
 })

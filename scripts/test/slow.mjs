@@ -26,6 +26,9 @@ export function runsInCi(file) {
   return SLOW[file] !== ALL
 }
 
+/** Is 1 during the level release, also in the programs that its parts start. */
+export const RELEASE_VARIABLE = 'NESTRI_TEST_RELEASE'
+
 /**
  * Whether the level release runs a file. It runs the whole file, because a slow test may build on those before it.
  * @param {string} file
@@ -36,14 +39,16 @@ export function runsInRelease(file) {
 }
 
 /**
- * Why a run of a file contradicts its row: the table says that CI runs it, and all its tests have skipped themselves.
+ * Why a run of a file contradicts its row: the table says that CI or the level release runs it, and all
+ * its tests have skipped themselves.
  * @param {string} file
  * @param {{passed: number, failed: number}} counts
  * @returns {string | undefined}
  */
 export function emptyRunProblem(file, { passed, failed }) {
-  if (passed + failed > 0 || rowOf(file)?.level !== 'ci') return undefined
-  return 'it ran no test, but scripts/test/table.txt says ci: give this machine what it skips for, or give it another level'
+  const level = rowOf(file)?.level
+  if (passed + failed > 0 || (level !== 'ci' && level !== 'release')) return undefined
+  return `it ran no test, but scripts/test/table.txt says ${level}: give this machine what it skips for, or give it another level`
 }
 
 /**

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { logFolder, root } from '../setup/paths.mjs'
+import { RELEASE_VARIABLE } from './slow.mjs'
 import { mayRetry, TIMED } from './timed.mjs'
 
 const FAILS_ONCE = `
@@ -20,8 +21,9 @@ const FAILS_ONCE = `
 /**
  * Runs that file as a phase, followed by a phase that cleans up.
  * @param {string[]} timed the titles that are listed for it
+ * @param {Record<string, string>} env
  */
-function run(timed) {
+function run(timed, env = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'nestri-retry-'))
   const file = join(folder, 'a.test.mjs')
   writeFileSync(file, FAILS_ONCE)
@@ -35,7 +37,11 @@ function run(timed) {
     const phases = [{ name: 'one', deadlineMs: 60000, tests, isRequired: true }, echo('two')]
     process.exit(await runInOrder(phases, { files: [] }, { startedMs: Date.now(), again: String, cleanUp: echo('clean') }))`
   const args = ['--input-type=module', '-e', program, file, ...timed]
-  const result = spawnSync(process.execPath, args, { cwd: root, env: { PATH: '/usr/bin:/bin' }, encoding: 'utf8' })
+  const result = spawnSync(process.execPath, args, {
+    cwd: root,
+    env: { PATH: '/usr/bin:/bin', ...env },
+    encoding: 'utf8',
+  })
   for (const path of [folder, join(logFolder, `test-${file.replaceAll('/', '-')}.json`)])
     rmSync(path, { recursive: true })
   return result
@@ -54,6 +60,12 @@ test('a listed test is retried and reported, and skips are counted with their re
   assert.match(stdout, /^unsteady, .*fails once/m)
   assert.match(stdout, /^skipped in one: draws \(needs a GPU\)$/m)
   assert.match(stdout, /0 failed, 1 skipped\n$/)
+})
+
+test('the level release retries no test', () => {
+  const { status, stdout } = run(['fails once'], { [RELEASE_VARIABLE]: '1' })
+  assert.equal(status, 1)
+  assert.doesNotMatch(stdout, /once more/)
 })
 
 test('a listed test does not earn a retry for another failure in its file, or for a crash', () => {
