@@ -16,7 +16,17 @@ import { downCluster } from '../../src/node/down.ts'
 import { folderOf } from '../../src/node/layout.ts'
 import { nodeProcesses } from '../../src/node/processes.ts'
 import { upCluster } from '../../src/node/up.ts'
-import { apply, hostState, inPod, kubectl, namespacesOf, processesIn, serverPod, traces } from './support.ts'
+import {
+  apply,
+  hostState,
+  inPod,
+  kubectl,
+  namespacesOf,
+  processesIn,
+  serverPod,
+  traces,
+  watchProcesses,
+} from './support.ts'
 
 const MAIN = fileURLToPath(new URL('../../src/main.ts', import.meta.url))
 /** Machines that compile at the same time are slow. */
@@ -257,10 +267,10 @@ describe('a node', { skip }, () => {
   })
 
   test('leaves nothing behind', async () => {
-    const namespaces = await namespacesOf((await cluster.initPid()) ?? 0)
-    assert.ok((await processesIn(namespaces)).length > 10)
+    await using processes = await watchProcesses((await cluster.initPid()) ?? 0)
+    assert.ok((await processes.left()).length > 10)
     await timedDown(name)
-    assert.deepEqual(await processesIn(namespaces), [])
+    assert.deepEqual(await processes.left(), [])
     assert.deepEqual(await traces(name), [])
     assert.deepEqual(await hostState(), hostBefore)
     assert.equal(await downCluster(name), false)
@@ -274,7 +284,7 @@ describe('what is left of a node', { skip }, () => {
   for (const which of ['the first process', 'the supervisor', 'the one outside'] as const) {
     test(`is removed after ${which} was killed, and a new node can be brought up`, async () => {
       const cluster = await timedUp(name)
-      const namespaces = await namespacesOf((await cluster.initPid()) ?? 0)
+      await using watched = await watchProcesses((await cluster.initPid()) ?? 0)
       const found = await nodeProcesses(folderOf(name))
       const pid = found.find(({ innerPid }) =>
         which === 'the one outside'
@@ -284,7 +294,7 @@ describe('what is left of a node', { skip }, () => {
             : (innerPid ?? 0) > 1,
       )?.pid
       process.kill(pid ?? 0, 'SIGKILL')
-      await waitFor(async () => (await processesIn(namespaces)).length === 0, within('the end of all processes'))
+      await waitFor(async () => (await watched.left()).length === 0, within('the end of all processes'))
       assert.equal(await cluster.status(), undefined)
       await downCluster(name)
       assert.deepEqual(await traces(name), [])

@@ -2,7 +2,7 @@
 // What tests of a node share: kubectl, a pod that serves, and a look at what a node leaves on its host.
 
 import { execFile } from 'node:child_process'
-import { access, readdir, readFile, readlink, realpath } from 'node:fs/promises'
+import { access, open, readdir, readFile, readlink, realpath } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 import type { Cluster } from '../../src/node/cluster.ts'
@@ -117,6 +117,24 @@ export async function processesIn(namespaces: readonly string[]): Promise<string
     }),
   )
   return found.filter((pid) => pid !== undefined)
+}
+
+/**
+ * Follows the processes that share a namespace with `pid`. The kernel gives a freed namespace's number to the next one,
+ * which another test may create. So the PID namespace is held open. A network namespace would keep its interfaces that
+ * way, so of the other namespaces only the present members count.
+ */
+export async function watchProcesses(pid: number): Promise<AsyncDisposable & { left: () => Promise<string[]> }> {
+  const held = await open(`/proc/${pid}/ns/pid`)
+  const namespaces = await namespacesOf(pid)
+  const members = await processesIn(namespaces)
+  return {
+    left: async () => {
+      const inside = await processesIn(namespaces.filter((one) => one.startsWith('pid:')))
+      return (await processesIn(namespaces)).filter((one) => inside.includes(one) || members.includes(one))
+    },
+    [Symbol.asyncDispose]: async () => await held.close(),
+  }
 }
 
 async function present(paths: readonly string[]): Promise<string[]> {
