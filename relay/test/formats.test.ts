@@ -5,10 +5,11 @@ import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { decoderOfOffer } from '@nestri/protocol'
 import type { Decoders, FormatChoice, Role } from '@nestri/protocol'
-import { waitFor } from '@nestri/runtime'
+import { pause, waitFor } from '@nestri/runtime'
 import { inSeconds, inviteClaims, type RelayProcess, runnerClaims } from '@nestri/testing'
 import '@nestri/testing/end-process'
 import { TestViewer } from '@nestri/testing/viewer'
+import { KEY_FRAME_REQUEST_DELAY_MS } from '../src/sfu/ingest.ts'
 import { drive } from './support/driving.ts'
 import { CARD, DEVICES } from './support/format-devices.ts'
 import { ask } from './support/http-sessions.ts'
@@ -69,6 +70,24 @@ for (const [name, relay] of Object.entries({ origin, edge })) {
     assert.equal((await first.message('seats')).seats[0]?.holder, 'first')
     assert.deepEqual((await origin.room(room))?.formats, FORMATS)
   })
+
+  for (const role of ['player', 'spectator'] as const) {
+    test(`at the ${name}, the only key frames that are requested are those that a ${role} can take`, async () => {
+      const room = `key-frames-${role}-${name}`
+      using publisher = await publish(room)
+      // A request that the throttle has held back arrives within this time.
+      const requests = async () => await pause(1.2 * KEY_FRAME_REQUEST_DELAY_MS).then(() => publisher.keyFrameRequests)
+      assert.equal(await requests(), 0)
+      using viewer = await join(relay, room, 'viewer', DEVICES.chromium, role)
+      await playsIn(viewer, 'h264')
+      assert.equal(await requests(), 1)
+      if (role === 'spectator') return
+      viewer.send({ type: 'decoders', decoders: DEVICES.firefox })
+      await playsIn(viewer, 'vp8')
+      // A viewer that answers at once gets the key frame with which the new stream begins.
+      assert.ok((await requests()) <= 2)
+    })
+  }
 
   test(`at the ${name}, a failed decoder moves the room, and one that was the last gets the reason`, async () => {
     const room = `fails-${name}`

@@ -24,6 +24,8 @@ test('a worker that ends while its pipe is being paused does not end the relay w
   const { pipeConsumer, pipeProducer } = await pipeRouters(from, { producerId: id, router })
   assert.ok(pipeConsumer && pipeProducer)
 
+  assert.equal((await pipeConsumer.dump()).paused, true)
+  await pipeConsumer.resume()
   await pipeConsumer.pause()
   assert.equal((await pipeProducer.dump()).paused, true)
   await pipeConsumer.resume()
@@ -66,7 +68,8 @@ for (const [kernel, options] of [
     const [input, output] = await Promise.all([from.createDirectTransport(), router.createDirectTransport()])
     const rtpParameters = { codecs: [{ ...VP8, payloadType: 96 }], encodings: [{ ssrc: 1 }] }
     const producer = await input.produce({ kind: 'video', rtpParameters })
-    await pipeRouters(from, { producerId: producer.id, router, ...options })
+    const { pipeConsumer } = await pipeRouters(from, { producerId: producer.id, router, ...options })
+    await pipeConsumer?.resume()
     const consumer = await output.consume({ producerId: producer.id, rtpCapabilities: router.rtpCapabilities })
     const missing = new Set(Array.from({ length: KEY_FRAME_PACKETS }, (_, number) => number))
     consumer.on('rtp', (packet) => missing.delete(packet.readUInt16BE(packet.length - 2)))

@@ -61,8 +61,8 @@ export class OriginLink {
     })
     this.#unwatchReceivers = media.onReceiver(() => this.send({ type: 'flow', flowing: true }))
     stream.onClosed((reason) => this.#onClosed(reason))
-    this.send({ type: 'open', room, renditions: true, formats: true })
-    // The pipe starts with a key frame. A viewer that is still connecting would miss it and wait for the next one.
+    this.send({ type: 'open', room, renditions: true, formats: true, flowPerSource: true })
+    // An origin of 0.3.0 would start the pipe at once, with a key frame that a viewer who is still connecting misses.
     if (!media.hasReceivers) this.send({ type: 'flow', flowing: false })
   }
 

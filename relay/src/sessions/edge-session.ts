@@ -50,6 +50,7 @@ export class EdgeSession {
   /** Undefined for an edge of an earlier release. */
   #demand: EdgeDemand | undefined
   #followsFormats = false
+  #asksForEachSource = false
   /** The room's media is an upgrade that this edge must not have yet. */
   #isWithheld = false
   #connected = false
@@ -78,6 +79,7 @@ export class EdgeSession {
     switch (message.type) {
       case 'open':
         this.#followsFormats = message.formats === true
+        this.#asksForEachSource = message.flowPerSource === true
         return await this.#open(message.room, message.renditions === true)
       case 'pipe':
         return await this.#connect(message.end)
@@ -137,9 +139,8 @@ export class EdgeSession {
     const { remoteAddress } = this.#stream
     if (this.#pipe === undefined || remoteAddress === undefined || this.#connected) return
     this.#connected = true
-    // A consumer that is created on a connected pipe requests a key frame before it can be paused.
-    await this.#sendMedia()
     await this.#pipe.connect(remoteAddress, end)
+    await this.#sendMedia()
   }
 
   async #sendMedia(): Promise<void> {
@@ -147,6 +148,8 @@ export class EdgeSession {
     const source = this.#sourceOf(this.#room)
     if (this.#pipe.source === source || source?.isOrigin === false) return
     this.#send({ type: 'range', maxKbps: this.#room.range.maxKbps, takesReports: true })
+    // The edge's viewers need an offer first, so they would miss a key frame that is sent now.
+    if (this.#asksForEachSource) this.#pipe.holdNext()
     try {
       this.#send({ type: 'media', streams: await this.#pipe.send(source, this.#demand !== undefined) })
     } catch (error) {

@@ -4,7 +4,7 @@
 // cannot be matched this way, so these players get only the transport-wide numbers, whose id our worker rewrites.
 
 import { OPUS } from '@nestri/protocol'
-import type { Producer, Router, RouterRtpCodecCapability, RtpCapabilities } from 'mediasoup/types'
+import type { Consumer, Producer, Router, RouterRtpCodecCapability, RtpCapabilities } from 'mediasoup/types'
 import type { MediaSource } from './media-source.ts'
 import type { WorkerSlot } from './media-workers.ts'
 import type { RtpCodecParameters } from './media-types.ts'
@@ -25,7 +25,7 @@ export interface Outlet {
   router: () => Promise<Router>
   /** Makes `producer` consumable on the router. Returns its id there, or undefined where the viewer takes none of its kind. */
   bring: (producer: Producer) => Promise<string | undefined>
-  /** The viewer hears from now on, until the returned function is called. */
+  /** Lets all that was brought so far flow. The viewer receives it until the returned function is called. */
   listen: () => () => void
   /** What the viewer is sent of the router's capabilities. */
   capabilities: (router: RtpCapabilities) => RtpCapabilities
@@ -38,6 +38,8 @@ interface Entry {
   users: number
   /** Ids on this router of what was brought, by id at home. */
   brought: Map<string, Promise<string>>
+  /** The home ends of the pipes that no viewer has needed yet. */
+  paused: Consumer[]
 }
 
 /** On one worker. Browsers of one kind and version offer the same numbers: more at once than these are somebody's play. */
@@ -66,8 +68,12 @@ export class DialectRouters {
       router: async () => await entry.router,
       bring: async (producer) =>
         dialect[producer.kind] === undefined ? undefined : await this.#bring(producer, entry, dialect),
-      // These pipes go with the last viewer who needs them.
-      listen: () => () => undefined,
+      listen: () => {
+        // It fails only for a pipe that has closed.
+        for (const consumer of entry.paused.splice(0)) consumer.resume().catch(() => undefined)
+        // These pipes go with the last viewer who needs them.
+        return () => undefined
+      },
       capabilities: (router) => withoutExtras(router, dialect),
       release: () => this.#release(key, entry),
     }
@@ -78,7 +84,7 @@ export class DialectRouters {
   }
 
   #open(key: string, slot: WorkerSlot, mediaCodecs: RouterRtpCodecCapability[]): Entry {
-    const entry: Entry = { router: slot.worker.createRouter({ mediaCodecs }), users: 0, brought: new Map() }
+    const entry: Entry = { router: slot.worker.createRouter({ mediaCodecs }), users: 0, brought: new Map(), paused: [] }
     this.#entries.set(key, entry)
     const forget = (): void => {
       if (this.#entries.get(key) === entry) this.#entries.delete(key)
@@ -87,10 +93,11 @@ export class DialectRouters {
     return entry
   }
 
-  async #bring(producer: Producer, { router, brought }: Entry, dialect: Dialect): Promise<string> {
+  async #bring(producer: Producer, entry: Entry, dialect: Dialect): Promise<string> {
+    const { brought } = entry
     const known = brought.get(producer.id)
     if (known !== undefined) return await known
-    const piped = router.then(async (open) => await this.#pipe(producer, open, dialect))
+    const piped = this.#pipe(producer, entry, dialect)
     brought.set(producer.id, piped)
     const forget = (): void => void brought.delete(producer.id)
     producer.observer.once('close', forget)
@@ -98,11 +105,12 @@ export class DialectRouters {
     return await piped
   }
 
-  async #pipe(producer: Producer, router: Router, { transportCc }: Dialect): Promise<string> {
-    const home = await this.#home()
+  async #pipe(producer: Producer, entry: Entry, { transportCc }: Dialect): Promise<string> {
+    const [home, router] = await Promise.all([this.#home(), entry.router])
     // Both routers may be of one worker, which knows each id once.
-    const { pipeProducer } = await pipeRouters(home, { producerId: producer.id, router, keepId: false })
-    if (pipeProducer === undefined) throw new Error('nothing was piped')
+    const { pipeConsumer, pipeProducer } = await pipeRouters(home, { producerId: producer.id, router, keepId: false })
+    if (pipeConsumer === undefined || pipeProducer === undefined) throw new Error('nothing was piped')
+    entry.paused.push(pipeConsumer)
     // Consumers take their extension ids from here, and mediasoup has no option for them.
     const headerExtensions =
       transportCc === undefined ? [] : [{ uri: TRANSPORT_CC, id: transportCc, encrypt: false, parameters: {} }]

@@ -9,6 +9,7 @@ import { messageOf, SOCKET_BUFFER_BYTES } from '@nestri/runtime'
 import type { Consumer, DataConsumer, DataProducer, PipeTransport, Producer } from 'mediasoup/types'
 import type { MediaSource } from './media-source.ts'
 import type { RtpParameters, SctpStreamParameters, SrtpParameters } from './media-types.ts'
+import './paused-pipes.ts'
 import type { RoomMedia } from './room-media.ts'
 import { withKnownExtensions } from './router-codecs.ts'
 import { consumerCounters, producerCounters, settledCounters } from './stream-counters.ts'
@@ -101,7 +102,7 @@ export class RelayPipe {
     const consumers: Consumer[] = []
     for (const producer of producers) {
       const consumer = await this.#transport.consume({ producerId: producer.id })
-      if (!this.#flowing) await consumer.pause()
+      if (this.#flowing) await consumer.resume()
       consumers.push(consumer)
     }
     const { echo } = source
@@ -116,6 +117,11 @@ export class RelayPipe {
       ...(surround === undefined ? {} : { surround }),
       echo: echoed?.sctpStreamParameters ?? null,
     }
+  }
+
+  /** Origin: what `send` gets from now on stays paused until the next `flow`. What is sent now flows on. */
+  holdNext(): void {
+    this.#flowing = false
   }
 
   /** Origin: what is sent, or undefined. */

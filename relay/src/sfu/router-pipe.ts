@@ -4,6 +4,7 @@
 
 import { SOCKET_BUFFER_BYTES } from '@nestri/runtime'
 import type { PipeToRouterOptions, PipeToRouterResult, Router } from 'mediasoup/types'
+import './paused-pipes.ts'
 
 /** The default socket buffer holds about 90 packets, and a GPU's key frame has up to 1,000. */
 const FOR_LARGE_FRAMES = {
@@ -17,7 +18,7 @@ const FOR_LARGE_FRAMES = {
   enableRtx: true,
 } as const
 
-/** As `Router.pipeToRouter`, for a producer of media. */
+/** As `Router.pipeToRouter`, for a producer of media. Nothing flows until the caller resumes `pipeConsumer`. */
 export async function pipeRouters(from: Router, options: PipeToRouterOptions): Promise<PipeToRouterResult> {
   const ends = await from.pipeToRouter({ ...FOR_LARGE_FRAMES, ...options } as PipeToRouterOptions)
   const { pipeConsumer, pipeProducer } = ends

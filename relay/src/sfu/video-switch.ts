@@ -12,6 +12,12 @@ import type { ViewerLink } from './viewer-link.ts'
 /** mediasoup's score of a stream that has lost nothing. */
 const PERFECT_SCORE = 10
 
+interface SwitchEvents {
+  /** The consumer now waits for the other rendition. */
+  onMoved: () => void
+  onError: (error: unknown) => void
+}
+
 export class VideoSwitch implements VideoControl {
   shown: Rendition = 'first'
   readonly canSwitch: boolean
@@ -20,10 +26,12 @@ export class VideoSwitch implements VideoControl {
   readonly #link: ViewerLink | undefined
   readonly #outlet: Outlet
   readonly #queue: SerialQueue
+  readonly #onMoved: () => void
   #video: { consumer: Consumer; second: Producer | undefined; takes: Rendition; isAccepted: boolean } | undefined
   #paddedKbps = 0
 
-  constructor(link: ViewerLink | undefined, outlet: Outlet, onError: (error: unknown) => void) {
+  constructor(link: ViewerLink | undefined, outlet: Outlet, { onMoved, onError }: SwitchEvents) {
+    this.#onMoved = onMoved
     this.#link = link
     this.canSwitch = link !== undefined
     this.#outlet = outlet
@@ -71,7 +79,8 @@ export class VideoSwitch implements VideoControl {
       const secondId = shown === 'second' ? await this.#outlet.bring(second) : undefined
       await this.#link.move(consumer, secondId ?? consumer.producerId)
       video.takes = shown
-    }
-    if (consumer.paused) await consumer.resume()
+      await consumer.resume()
+      this.#onMoved()
+    } else if (consumer.paused) await consumer.resume()
   }
 }

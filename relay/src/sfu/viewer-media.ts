@@ -58,7 +58,7 @@ export class ViewerMedia implements PlayerMedia {
   /** Paused, and offered beside the stereo consumer until the answer chooses one of them. */
   #surround: Consumer | undefined
   #connecting = false
-  #isListening = false
+  #stopListening: (() => void) | undefined
 
   private constructor(
     log: Logger,
@@ -78,7 +78,11 @@ export class ViewerMedia implements PlayerMedia {
     this.player = player
     this.inputOnly = inputOnly
     this.link = link
-    this.video = new VideoSwitch(link, outlet, (error) => log.warn({ err: error }, 'video could not be switched'))
+    this.video = new VideoSwitch(link, outlet, {
+      onMoved: () => this.#listen(),
+      onError: (error) => log.warn({ err: error }, 'video could not be switched'),
+    })
+    transport.observer.once('close', () => this.#stopListening?.())
     this.parity = new ViewerParity(this, log)
   }
 
@@ -308,11 +312,15 @@ export class ViewerMedia implements PlayerMedia {
         if (!consumer.closed) this.#log.warn({ err: error }, 'consumer could not be resumed')
       })
     })
-    if (this.#isListening || this.inputOnly) return
-    this.#isListening = true
     // Afterwards, so that what stood still begins with one key frame, and not with one for each who asks.
-    void Promise.all(resumed).then(() => {
-      if (!this.closed) this.transport.observer.once('close', this.#outlet.listen())
-    })
+    void Promise.all(resumed).then(() => this.#listen())
+  }
+
+  /** Starts the pipes that lead to this viewer. Each new source and rendition has its own, which begin paused. */
+  #listen(): void {
+    if (this.closed || this.inputOnly) return
+    const stopEarlier = this.#stopListening
+    this.#stopListening = this.#outlet.listen()
+    stopEarlier?.()
   }
 }

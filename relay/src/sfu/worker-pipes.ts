@@ -47,7 +47,10 @@ export class WorkerPipes {
     else pipeConsumer.observer.once('close', forget)
   }
 
-  /** Somebody on `slot` hears from now on, until the returned function is called. */
+  /**
+   * A viewer on `slot` receives from now on, until the returned function is called. A pipe that is created later stays
+   * paused until the next call, because its key frame would otherwise come before any viewer can decode it.
+   */
   listen(slot: WorkerSlot): () => void {
     this.#count(slot, 1)
     let isOver = false
@@ -58,9 +61,8 @@ export class WorkerPipes {
   }
 
   #count(slot: WorkerSlot, change: 1 | -1): void {
-    const before = this.#listeners.get(slot) ?? 0
-    this.#listeners.set(slot, before + change)
-    if (before !== 0 && before + change !== 0) return
+    this.#listeners.set(slot, (this.#listeners.get(slot) ?? 0) + change)
+    if (change === -1 && this.#isHeard(slot)) return
     for (const pipe of this.#pipes.values()) if (pipe.slot === slot) this.#adjust(pipe)
   }
 
@@ -84,9 +86,7 @@ export class WorkerPipes {
     const { home, router } = this.#options
     const [from, to] = await Promise.all([router(home), router(slot)])
     // Pipe producers keep keyFrameRequestDelay 0: only the origin throttles, delays of two hops would add up.
-    const ends = await pipeRouters(from, { producerId: producer.id, router: to })
-    if (!this.#isHeard(slot)) await stop(ends)
-    return ends
+    return await pipeRouters(from, { producerId: producer.id, router: to })
   }
 }
 

@@ -96,6 +96,8 @@ export const edgeMessage = v.variant('type', [
     renditions: v.exactOptional(v.boolean()),
     /** It holds its viewers' offers back during a change of format. */
     formats: v.exactOptional(v.boolean()),
+    /** After each `media`, the edge sends `flow` as soon as a viewer can decode it. Until then the pipe may pause. */
+    flowPerSource: v.exactOptional(v.boolean()),
   }),
   v.object({ type: v.literal('pipe'), end: pipeEnd }),
   v.object({
