@@ -5,14 +5,13 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, afterEach, test } from 'node:test'
+import { fourPlayersMegaDriveRom, fourPlayersSnesRom, putNonFreeCore } from '@nestri/testing/roms'
 import { putFile } from '../support/cluster/rom-volume.ts'
 import { openMachineSite } from '../support/library/machine.ts'
 import { click, command, inspect, sees, signIn, until, urlOf } from '../support/library/pages.ts'
 import { installPackages } from '../support/real-games.ts'
-import { fourPlayersMegaDriveRom, fourPlayersSnesRom } from '../support/roms/four-players.ts'
 import { endSession, expectPlayers, followsSeats, JOURNEY_FILES, playsWindowsSheets } from '../support/roms/journey.ts'
 import type { RomScene } from '../support/roms/journey.ts'
-import { putNonFreeCore } from '../support/roms/non-free-cores.ts'
 
 const TIMEOUT = { timeout: 400_000 }
 const forFour = (file: string): string =>

@@ -2,6 +2,7 @@
 // Multitaps and discs from Windows, with the cores of our image. It runs on one machine and on a cluster.
 
 import assert from 'node:assert/strict'
+import { fourPlayersNesRom } from '@nestri/testing/roms'
 import type { Page } from 'playwright-core'
 import { inMenu } from '../library/phones.ts'
 import { click, command, until } from '../library/pages.ts'
@@ -9,7 +10,7 @@ import { play } from '../library/rom-play.ts'
 import type { Site } from '../library/site.ts'
 import { blocksOf, movedBetween } from '../library/two-blocks.ts'
 import { figuresOfGamepads } from './four-gamepads.ts'
-import { FIGURES, fourPlayersBios, fourPlayersNesRom } from './four-players.ts'
+import { FIGURES, fourPlayersBios } from './four-players.ts'
 import { cueSheet, discBios, discShown, discTrack } from './two-discs.ts'
 
 export interface RomScene {
