@@ -146,3 +146,15 @@ test('an existing display is streamed with its authority and without a program',
   assert.deepEqual(problems, [])
   assert.deepEqual([settings.capture, settings.display, settings.launchCommand], ['x11', ':5', []])
 })
+
+test("the host's environment switches run-ahead and following the screen off, but not on", () => {
+  const runner = { ...ROOM.spec.runner, env: [{ name: 'RETROARCH_RUN_AHEAD', value: '1' }] }
+  const room = { ...ROOM, spec: { ...ROOM.spec, runner } }
+  const switches = (value: string) => {
+    const { runnerEnv } = plan({ room, env: { RETROARCH_RUN_AHEAD: value, RETROARCH_FOLLOW_SCREEN: value } })
+    const env = runnerEnv({ epoch: 1, token: 'a.b.c' })
+    return [env['GAME_ENV_RETROARCH_RUN_AHEAD'], env['GAME_ENV_RETROARCH_FOLLOW_SCREEN']]
+  }
+  assert.deepEqual(switches('0'), ['0', '0'])
+  assert.deepEqual(switches('1'), ['1', undefined])
+})

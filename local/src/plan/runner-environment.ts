@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The environment of the runner that the launcher starts. Pure.
 
-import { streamerEnv, toGameEnv, toStreamerEnv } from '@nestri/protocol'
+import { FOLLOW_SCREEN_VARIABLE, RUN_AHEAD_VARIABLE, streamerEnv, toGameEnv, toStreamerEnv } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import { originOf } from '../network/origin.ts'
 import { sandboxEnv } from '../sandbox/environment.ts'
@@ -58,6 +58,9 @@ function runnerEnvOf(
 /** What the room sets is for the game: none of its names may disturb the runner. */
 function runnerBase({ room, env, display, home, sandbox }: RoomInput): Record<string, string> {
   const own = room.spec.runner.env.map(({ name, value = '' }) => [name, value] as const)
+  // The host cannot edit the variables of a found ROM, so these switches come from the host's own environment.
+  const switchedOff = [RUN_AHEAD_VARIABLE, FOLLOW_SCREEN_VARIABLE].filter((name) => env[name] === '0')
+  const variables = Object.fromEntries([...own, ...switchedOff.map((name) => [name, '0'] as const)])
   const authority = display === undefined ? undefined : env['XAUTHORITY']
   const session = {
     ...(home === undefined ? ordinaryEnv(env) : withoutOwnFolders(ordinaryEnv(env))),
@@ -65,7 +68,7 @@ function runnerBase({ room, env, display, home, sandbox }: RoomInput): Record<st
   }
   return {
     ...(sandbox === undefined ? session : sandboxEnv(session, sandbox.isWritable)),
-    ...toGameEnv({ ...(home !== undefined && { HOME: home }), ...Object.fromEntries(own) }),
+    ...toGameEnv({ ...(home !== undefined && { HOME: home }), ...variables }),
     ...(authority === undefined ? {} : { XAUTHORITY: authority }),
   }
 }

@@ -6,6 +6,7 @@ import { copyFileSync, mkdirSync, renameSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import { COMMANDS } from '@nestri/cli'
+import { FOLLOW_SCREEN_VARIABLE, RUN_AHEAD_VARIABLE } from '@nestri/protocol'
 import { ExitError, ownProgram } from '@nestri/runtime'
 import { ROOT } from '../config.ts'
 import type { LaunchConfig } from '../config.ts'
@@ -16,7 +17,16 @@ import type { Unit } from './unit.mjs'
 /** Whether these are the programs of the Debian package, which need no set-up. */
 export const IS_PACKAGED: boolean = ROOT === PACKAGED.programs
 /** By these, a service finds the same games and programs as the shell. None of them is a secret. */
-const INHERITED = ['PATH', 'LANG', 'XDG_CONFIG_HOME', 'XDG_DATA_DIRS', 'NODE_EXTRA_CA_CERTS', 'MEDIASOUP_WORKER_BIN']
+const INHERITED = [
+  'PATH',
+  'LANG',
+  'XDG_CONFIG_HOME',
+  'XDG_DATA_DIRS',
+  'NODE_EXTRA_CA_CERTS',
+  'MEDIASOUP_WORKER_BIN',
+  RUN_AHEAD_VARIABLE,
+  FOLLOW_SCREEN_VARIABLE,
+]
 const WORKER_LINK = join(ROOT, 'node_modules/mediasoup/worker/out/Release/mediasoup-worker')
 /** That link leads into the cache, which people empty. */
 const WORKER_COPY = join(ROOT, 'build/service/mediasoup-worker')

@@ -68,3 +68,11 @@ test("a whole collection's seats plug no multitap into a game for two, which sta
   for (const { spec } of [roomOf(nes), roomOf({ ...nes, seats: 4 }, room), roomOf(nes, room, overrides)])
     assert.deepEqual(spec.runner.launchCommand.slice(4), ['/games/nes/a.nes'])
 })
+
+test('a cartridge gets run-ahead, unless the collection sets that variable', () => {
+  const [on, off] = ['1', '0'].map((value) => [{ name: 'RETROARCH_RUN_AHEAD', value }])
+  assert.deepEqual(roomOf().spec.runner.env, on)
+  assert.deepEqual(roomOf({}, { runner: { env: off } }).spec.runner.env, off)
+  assert.deepEqual(roomOf(NINTENDO_64).spec.runner.env, [])
+  assert.deepEqual(roomOf({ database: 'Nintendo - Family Computer Disk System', core: 'nestopia' }).spec.runner.env, [])
+})

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto'
 import { posix } from 'node:path'
 import { MOUNT_PATH, volumePath, volumeRoom } from '@nestri/collections'
 import type { Overrides, PcRoom, VolumeRom } from '@nestri/collections'
-import { multitapOf, NO_MULTITAP_FLAG, PORTS_WITHOUT_MULTITAP } from '@nestri/protocol'
+import { multitapOf, NO_MULTITAP_FLAG, PORTS_WITHOUT_MULTITAP, RUN_AHEAD_VARIABLE, runAheadEnv } from '@nestri/protocol'
 import { romRoom } from '@nestri/room'
 import type { NestriCollectionSpec } from '../api/nestri-collection.gen.ts'
 
@@ -169,11 +169,12 @@ function fixedFields(
   const coreFile = rom.isExtraCore && coresPath !== '' ? [mounted(`${coresPath}/${rom.core}_libretro.so`)] : []
   const bios = Object.entries(rom.bios).map(([name, path]) => [name, mounted(path)])
   const biosEnv = bios.length === 0 ? [] : [{ name: BIOS_VARIABLE, value: JSON.stringify(Object.fromEntries(bios)) }]
+  const choosesRunAhead = envOf(room).some((variable) => isFields(variable) && variable['name'] === RUN_AHEAD_VARIABLE)
   return {
     flavor: 'retroarch',
     runner: {
       launchCommand: ['retroarch', '--fullscreen', '-L', coreFile[0] ?? rom.core, ...flags, mounted(rom.path)],
-      env: [...envOf(room), ...biosEnv],
+      env: [...envOf(room), ...biosEnv, ...(choosesRunAhead ? [] : runAheadEnv(rom.database, rom.core))],
     },
     ...confinement(existingClaim, [...rom.files.map(mounted), ...coreFile]),
   }

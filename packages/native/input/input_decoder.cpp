@@ -54,6 +54,14 @@ bool decodeTotal(std::span<const uint8_t> bytes, InputMessage& message) {
   return true;
 }
 
+bool decodeTimes(std::span<const uint8_t> bytes, InputMessage& message) {
+  if (bytes.size() != kHeaderBytes + 4)
+    return false;
+  message.laterUs = readI16(bytes, 2);
+  message.refreshNs = readU32(bytes, 8);
+  return true;
+}
+
 bool decodeLocks(std::span<const uint8_t> bytes, InputMessage& message) {
   message.capsLock = (bytes[1] & 1) != 0;
   message.numLock = (bytes[1] & 2) != 0;
@@ -121,6 +129,8 @@ bool decodeBody(std::span<const uint8_t> bytes, InputMessage& message) {
     case InputType::phase:
       message.laterUs = readI16(bytes, 2);
       return bytes.size() == kHeaderBytes;
+    case InputType::clock:
+      return decodeTimes(bytes, message);
     case InputType::held:
       return decodeHeld(bytes, message);
     case InputType::release:
@@ -155,6 +165,10 @@ std::optional<int16_t> decodePhase(std::span<const uint8_t> bytes) {
 
 std::optional<InputMessage> decodeScreen(std::span<const uint8_t> bytes) {
   return !bytes.empty() && static_cast<InputType>(bytes[0]) == InputType::screen ? decodeInput(bytes) : std::nullopt;
+}
+
+std::optional<InputMessage> decodeClock(std::span<const uint8_t> bytes) {
+  return !bytes.empty() && static_cast<InputType>(bytes[0]) == InputType::clock ? decodeInput(bytes) : std::nullopt;
 }
 
 std::optional<Utf8Character> firstUtf8(std::string_view text) {

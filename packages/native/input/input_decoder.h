@@ -33,6 +33,7 @@ enum class InputType : uint8_t {
   unplug = 0x09,
   clipboard = 0x0a,
   screen = 0x0b,
+  clock = 0x0c,
   relative = 0x11,
   absolute = 0x12,
   total = 0x13,
@@ -52,8 +53,10 @@ struct InputMessage {
   /// total: the sum of all relative motion, wrapped to 32 bits. screen: width and height in pixels.
   int32_t x = 0;
   int32_t y = 0;
-  /// phase: microseconds that pictures are wanted later.
+  /// phase, clock: microseconds that pictures are wanted later.
   int16_t laterUs = 0;
+  /// clock: the time between two refreshes of the player's screen.
+  uint32_t refreshNs = 0;
   /// pad, unplug: which one of the page's.
   uint8_t gamepadIndex = 0;
   gamepads::State gamepad;
@@ -77,6 +80,9 @@ std::optional<int16_t> decodePhase(std::span<const uint8_t> bytes);
 
 /// A `screen` message, which is no input either; nothing if it is another one.
 std::optional<InputMessage> decodeScreen(std::span<const uint8_t> bytes);
+
+/// The same for a `clock` message.
+std::optional<InputMessage> decodeClock(std::span<const uint8_t> bytes);
 
 /// The first character of well-formed UTF-8 and how many bytes it takes, or nothing where `text` is empty or its start
 /// is not well-formed (Unicode 15, table 3-7: no overlong forms, no surrogates, at most U+10FFFF).

@@ -308,6 +308,10 @@ Napi::Value toJs(Napi::Env env, const Event& event) {
           [&](const CopiedEvent& e) {
             return named("copied", {{"bytes", js(env, e.bytes)}});
           },
+          [&](const ScreenClockEvent& e) {
+            return named("screen-clock",
+                         {{"refreshNs", Napi::Number::New(env, e.refreshNs)}, {"laterUs", js(env, e.laterUs)}});
+          },
           [&](const InputReadyEvent& e) {
             return named("input-ready", {{"streamId", js(env, e.streamId)}});
           },

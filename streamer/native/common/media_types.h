@@ -112,6 +112,11 @@ struct InputReadyEvent {
 struct CopiedEvent {
   int bytes;
 };
+/// What the first player's page has measured of its screen.
+struct ScreenClockEvent {
+  uint32_t refreshNs;
+  int laterUs;
+};
 struct TransitionEvent {
   std::string stage;
   std::string before;
@@ -128,8 +133,8 @@ struct ErrorEvent {
   std::string message;
 };
 
-using Event = std::variant<OfferEvent, ConnectionEvent, FirstFrameEvent, InputReadyEvent, CopiedEvent, TransitionEvent,
-                           WarningEvent, ErrorEvent, LinkReport>;
+using Event = std::variant<OfferEvent, ConnectionEvent, FirstFrameEvent, InputReadyEvent, CopiedEvent, ScreenClockEvent,
+                           TransitionEvent, WarningEvent, ErrorEvent, LinkReport>;
 
 /// Takes events from any thread and never blocks.
 using EventSink = std::function<void(Event)>;

@@ -155,10 +155,13 @@ void DataChannels::State::handle(int streamId, GstBuffer* buffer) {
   const std::span<const uint8_t> message(map.data, size);
   const auto laterUs = decodePhase(message);
   const auto screen = decodeScreen(message);
-  const bool accepted = !laterUs && !screen && context.hub->handle(*viewer, message);
+  const auto clock = decodeClock(message);
+  const bool accepted = !laterUs && !screen && !clock && context.hub->handle(*viewer, message);
   gst_buffer_unmap(buffer, &map);
   if (laterUs)
     context.phase->report(*viewer, int64_t{*laterUs} * 1'000, context.timeline->now());
+  if (clock && context.phase->takesClockOf(*viewer, context.timeline->now()))
+    context.events(ScreenClockEvent{clock->refreshNs, clock->laterUs});
   if (screen)
     context.screens->report(*viewer, {screen->x, screen->y});
   if (!accepted)

@@ -247,6 +247,7 @@ bool InputHub::apply(std::string_view name, Viewer& viewer, const InputMessage& 
       return true;
     }
     case InputType::phase:
+    case InputType::clock:
     case InputType::screen:
       return false;  // they concern the video; DataChannels handles them
   }

@@ -6,6 +6,8 @@ pads_args = [
   '-fno-delete-null-pointer-checks',
   # Also in debug builds, because our dlsym() needs a tail call.
   '-O2',
+  # At -O2, GCC leaves the loop that converts pixels scalar.
+  '-ftree-vectorize',
 ]
 preloads = {
   # Shows the players' gamepads and /dev/uinput without privileges. It does not replace libudev, but the files and the
@@ -21,26 +23,35 @@ preloads = {
   'nestri-drawing': {
     'sources': files(
       'drawing/hooks.cpp', 'drawing/imports.cpp', 'drawing/opengl.cpp', 'drawing/pacing.cpp', 'drawing/sdl.cpp',
+      'drawing/textures.cpp',
     ),
     'headers': files('drawing/hooks.h', 'drawing/imports.h', 'drawing/pacing.h'),
   },
-  # In RetroArch: checkpoints of a running game, the owner's controls, and saves that a kill cannot tear.
+  # In RetroArch: checkpoints of a running game, the owner's controls, saves that a kill cannot tear, and
+  # frames that leave sooner.
   'nestri-states': {
     'sources': files(
+      'states/callbacks.cpp',
       'states/checkpoints.cpp',
       'states/controls.cpp',
       'states/core.cpp',
       'states/files.cpp',
       'states/frontend.cpp',
       'states/hooks.cpp',
+      'states/run_ahead.cpp',
+      'states/screen_clock.cpp',
       'states/state_file.cpp',
     ),
     'headers': files(
+      'states/callbacks.h',
       'states/checkpoints.h',
       'states/controls.h',
       'states/core.h',
       'states/files.h',
       'states/frontend.h',
+      'states/libretro.h',
+      'states/run_ahead.h',
+      'states/screen_clock.h',
       'states/state_file.h',
     ),
   },

@@ -171,6 +171,7 @@ export type NativeEvent =
   | { type: 'input-ready'; streamId: number }
   /** A program in the room has copied text. */
   | { type: 'copied'; bytes: number }
+  | { type: 'screen-clock'; refreshNs: number; laterUs: number }
   /** Caps, frame rate or memory of a stage changed. */
   | { type: 'transition'; stage: string; before: string; after: string }
   | { type: 'uplink'; report: LinkReport }

@@ -204,6 +204,7 @@ const event = v.variant('type', [
   v.object({ type: v.literal('input-ready'), streamId: count }),
   /** The size of a player's window as the player reports it, unchecked. */
   v.object({ type: v.literal('player-screen'), viewer: name, screen: frameSize }),
+  v.object({ type: v.literal('screen-clock'), refreshNs: v.number(), laterUs: v.number() }),
   /** The session cannot go on, and the process ends. `encoder` = the candidate that failed, or empty. */
   v.object({ type: v.literal('error'), code: name, message: longText, encoder: name }),
 ])

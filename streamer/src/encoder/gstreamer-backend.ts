@@ -272,6 +272,7 @@ export class GstreamerBackend implements EncoderBackend {
       case 'input-ready':
         return emit({ type: 'input-ready', streamId: event.streamId })
       case 'uplink':
+      case 'screen-clock':
         return emit(event)
       case 'transition':
         return emit({ type: 'video-transition', stage: event.stage, before: event.before, after: event.after })

@@ -4,9 +4,9 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { SOUND_PROGRAMS, SURROUND_OPUS } from '@nestri/protocol'
-import type { SoundServer } from '@nestri/protocol'
-import { waitFor } from '@nestri/runtime'
+import { otherSoundServer, SOUND_PROGRAMS, SURROUND_OPUS, takeSoundServer } from '@nestri/protocol'
+import type { SoundServer, StreamSettings } from '@nestri/protocol'
+import { findProgram, waitFor } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
 import { MICROPHONE_SINK, ROOM_MONITOR } from '../stream/session-request.ts'
 import { startProcesses } from './steps/process-step.ts'
@@ -30,6 +30,17 @@ const READY_MS = 15_000
 const RATE_HZ = 48_000
 /** PipeWire's cycle in samples: one Opus frame of 10 ms. Half of it costs more CPU and is hardly earlier. */
 const QUANTUM = 480
+
+/**
+ * Returns the configured sound server, or the other one if only that is installed. It warns if that overrides an
+ * explicit choice. Games that use ALSA reach either server through an ALSA plugin.
+ */
+export function chooseSoundServer({ audioCaptureMethod }: StreamSettings, path: string, log: Logger): SoundServer {
+  const wanted = audioCaptureMethod === 'pipewire' ? 'pipewire' : 'pulseaudio'
+  const server = takeSoundServer(wanted, (program) => findProgram(program, path) !== undefined)
+  if (server !== wanted && audioCaptureMethod === wanted) log.warn(otherSoundServer(wanted, server))
+  return server
+}
 
 /** The sound server; offers PULSE_SERVER, and where PipeWire is or would be: a game must not find that of the machine. */
 export function audioStep(options: AudioOptions): Step {

@@ -5,9 +5,9 @@
 import { randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { sessionIn } from '@nestri/homes'
-import { gamepadBindings, IGNORED_STREAMER_NAMES, otherSoundServer, takeSoundServer } from '@nestri/protocol'
-import type { Environment, SoundServer, StreamSettings } from '@nestri/protocol'
-import { findProgram, standardOutput, untilAborted } from '@nestri/runtime'
+import { gamepadBindings, IGNORED_STREAMER_NAMES } from '@nestri/protocol'
+import type { Environment, StreamSettings } from '@nestri/protocol'
+import { standardOutput, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
 import { withoutRescan } from '../encoder/encoder-registry.ts'
 import { makeConfig } from '../stream/config.ts'
@@ -16,13 +16,14 @@ import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import { hasMicrophone, sessionRequest } from '../stream/session-request.ts'
 import { SharedScreen } from '../stream/shared-screen.ts'
 import type { StreamStatus } from '../stream/stream-host.ts'
-import { audioStep } from './audio.ts'
+import { audioStep, chooseSoundServer } from './audio.ts'
 import { killLeftovers, killMarked, noteDisplay, startReaper } from './game/reaper.ts'
 import type { RunnerConfig } from './config.ts'
 import { desktopStep, expectedOffers } from './desktop/desktop.ts'
 import { requireSockets } from './desktop/display-files.ts'
 import { wineModeReader } from './desktop/wine-modes.ts'
 import type { EarlyEncoder } from './early-encoder.ts'
+import { EmulatorClock } from './emulator/emulator-clock.ts'
 import { EmulatorRequests } from './emulator/emulator-requests.ts'
 import { gameEnv, hostEnv, serviceEnv } from './environments.ts'
 import type { Mark } from './environments.ts'
@@ -226,17 +227,6 @@ export function ignoredNames(env: Environment): string[] {
   )
 }
 
-/**
- * Returns the configured sound server, or the other one if only that is installed. It warns if that overrides an
- * explicit choice. Games that use ALSA reach either server through an ALSA plugin.
- */
-function chooseSoundServer({ audioCaptureMethod }: StreamSettings, path: string, log: App['log']): SoundServer {
-  const wanted = audioCaptureMethod === 'pipewire' ? 'pipewire' : 'pulseaudio'
-  const server = takeSoundServer(wanted, (program) => findProgram(program, path) !== undefined)
-  if (server !== wanted && audioCaptureMethod === wanted) log.warn(otherSoundServer(wanted, server))
-  return server
-}
-
 /** Returns which of desktop, sound server and game the runner must start for these settings. */
 export function partsOf(settings: StreamSettings): RoomParts {
   const { capture, launchCommand, audioCaptureMethod } = settings
@@ -307,6 +297,7 @@ interface SharedParts {
   reporter: GameReporter
   pauser: GamePauser | undefined
   emulatorRequests: EmulatorRequests
+  gameClock: EmulatorClock
   screen: SharedScreen
   /** Returns how the desktop renders. Undefined until the desktop is ready. */
   drawing: () => Drawing | undefined
@@ -314,7 +305,7 @@ interface SharedParts {
 
 function roomStreamStep(options: StepOptions, shared: SharedParts, mark: Mark, log: App['log']): Step {
   const { settings, env, openStream, encoder, chosen, gamepads, onChange } = options
-  const { reporter, pauser, emulatorRequests, screen, drawing } = shared
+  const { reporter, pauser, emulatorRequests, gameClock, screen, drawing } = shared
   let isFirstOpen = true
   return streamStep({
     open: (offers, onStatus) => {
@@ -339,7 +330,7 @@ function roomStreamStep(options: StepOptions, shared: SharedParts, mark: Mark, l
       )
       isFirstOpen = false
       const roomConfig = { ...desktopConfig(screen, drawing(), chosen.gpu), ...gameConfig(options, mark, drawing()) }
-      return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...roomConfig }, onStatus)
+      return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...roomConfig, gameClock }, onStatus)
     },
     onState: (state, reason) => {
       if (state === 'connecting') {
@@ -363,11 +354,12 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
     ? new GamePauser(reporter.onPaused.bind(reporter), hasStayedUp)
     : undefined
   pauser?.setHeld(true)
-  const emulatorRequests = new EmulatorRequests()
+  const controls = { pauser, emulatorRequests: new EmulatorRequests(), gameClock: new EmulatorClock() }
   if (options.launch?.hasCheckpoints === true) reporter.offerControls()
   return [
     desktopStep(chosen.kinds, {
       ...settings,
+      needsNoOpenGl: options.launch?.needsNoOpenGl === true,
       screen,
       folder: mark.folder,
       env: serviceEnv(env, mark, 'desktop'),
@@ -387,13 +379,12 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
       env: serviceEnv(env, mark, 'audio'),
       log,
     }),
-    roomStreamStep(options, { reporter, pauser, emulatorRequests, screen, drawing: () => drawing }, mark, log),
+    roomStreamStep(options, { ...controls, reporter, screen, drawing: () => drawing }, mark, log),
     gameStep({
       ...gameOptions(options, reporter),
       env: (offers) => completeGameEnv(gameEnv(env, mark, offers), options, drawing),
       takeStderr: options.windows && wineModeReader((size) => screen.onGameMode?.(size)),
-      pauser,
-      emulatorRequests,
+      ...controls,
       log,
     }),
   ]

@@ -52,6 +52,8 @@ export interface StreamerConfig {
   screen?: SharedScreen
   /** Adds `gameOverloaded` to each second's stats, for the room's own game. */
   withGameLoad?: (stats: StreamStats) => StreamStats
+  /** Lets the room's own game run at the rate of a player's screen, while `canFollow` is true. */
+  gameClock?: { readonly canFollow: boolean; follow: (screen: { refreshNs: number; laterUs: number }) => void }
   /** Called each time that a relay admits the room. */
   onAdmitted?: () => void
   onAudience?: (audience: Audience) => void

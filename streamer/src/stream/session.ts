@@ -166,6 +166,7 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
     case 'video-transition':
     case 'input-ready':
     case 'player-screen':
+    case 'screen-clock':
     case 'uplink':
     case 'load':
     case 'second-failed':

@@ -232,7 +232,10 @@ export class StreamHost implements AsyncDisposable {
   #sendStats(stats: StreamStats): void {
     this.#stats = stats
     const game = this.#game === undefined ? {} : { game: gameAt(this.#game, performance.now()) }
-    const follows = this.#follower === undefined ? {} : { followsPlayer: true }
+    const follows = {
+      ...(this.#follower !== undefined && { followsPlayer: true }),
+      ...(this.#options.config.gameClock?.canFollow && { followsScreen: true }),
+    }
     this.#link.send({
       type: 'stats',
       stats: { ...stats, ...game, ...follows },
@@ -332,6 +335,9 @@ export class StreamHost implements AsyncDisposable {
       case 'player-screen':
         if (this.#state.kind === 'running')
           this.#follower?.report(event, leadingSeat(this.#state.overrides.seats)?.holder)
+        break
+      case 'screen-clock':
+        this.#options.config.gameClock?.follow(event)
         break
       case 'load':
         this.#governor.onLoad(event, this.#stats?.targetFramesPerSecond)

@@ -36,6 +36,9 @@ export class Player implements Disposable {
   readonly #root = fs.mkdtempDisposableSync(join(tmpdir(), 'nestri-checkpoints-'))
   readonly home = join(this.#root.path, 'home')
   rom = join(this.#root.path, 'gb/Quest.gb')
+  core = 'gambatte'
+  /** As for a found ROM. */
+  variables: Record<string, string> = { RETROARCH_RUN_AHEAD: '1' }
   readonly warnings: string[] = []
   readonly #gamepadEnv = { LD_PRELOAD: installGamepadLibrary(join(this.#root.path, 'lib')) }
 
@@ -61,14 +64,14 @@ export class Player implements Disposable {
   }
 
   /** Starts a session as a runner does. */
-  async start({ options = [] as string[] } = {}) {
+  async start({ options = [] as string[], env = {}, preload = '' } = {}) {
     const session = { game: 'quest', room: crypto.randomUUID(), fresh: false, copiedBy: 'runner' } as const
-    const gameEnv = { HOME: this.home, PATH: '/usr/bin', ...sessionEnv(session) }
+    const gameEnv = { HOME: this.home, PATH: '/usr/bin', ...sessionEnv(session), ...this.variables, ...env }
     const warn = (message: string) => void this.warnings.push(message)
     await using launch = await prepareLaunch({
       settings: {
         flavor: 'retroarch',
-        launchCommand: ['retroarch', ...options, '-L', 'gambatte', this.rom],
+        launchCommand: ['retroarch', ...options, '-L', this.core, this.rom],
         allowSandbox: false,
         acceptSteamLicense: false,
         libraryFolder: '',
@@ -81,7 +84,9 @@ export class Player implements Disposable {
     const [checkpoints, answers, ended] = [new Checkpoints(warn), [] as string[], new AbortController()]
     const [command = '', ...args] = launch.command
     const onStdout = (line: string) => void (checkpoints.takeAnswer(line) && answers.push(line))
-    const child = spawnChild({ name: 'retroarch', command, args, env: launch.env(gameEnv), onStdout })
+    const whole = launch.env(gameEnv)
+    const LD_PRELOAD = [preload, whole['LD_PRELOAD']].filter(Boolean).join(':')
+    const child = spawnChild({ name: 'retroarch', command, args, env: { ...whole, LD_PRELOAD }, onStdout })
     checkpoints.start((line) => child.writeLine(line), ended.signal)
     const exited = child.exited.finally(() => ended.abort())
     const kill = async () => {

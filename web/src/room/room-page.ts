@@ -366,7 +366,7 @@ export class RoomPage {
         },
         rendition: () => this.#player.rendition,
         backlogBytes: () => this.#media.inputConnection?.backlogBytes ?? 0,
-        wantLater: (laterMs) => this.#control.sender.phase(laterMs),
+        sender: () => this.#control.sender,
       },
       (sample) => this.#onSample(sample),
     )

@@ -13,7 +13,7 @@ import {
   USUAL_SEATS,
 } from '@nestri/collections'
 import type { Emulator, Found, PcRoom, Rom } from '@nestri/collections'
-import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC, romFileOf } from '@nestri/protocol'
+import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC, romFileOf, runAheadEnv } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import { romRoom } from '@nestri/room'
 import type { LocalGame } from './game-files.ts'
@@ -87,6 +87,7 @@ export function withRoom(game: LocalGame, room: PcRoom): LocalGame {
 /** What all ROMs of an emulator have in common. */
 export function emulatorGame({ command, core, bios, isFlatpak, system, problem }: Emulator): Found {
   const files = Object.values(bios)
+  const biosEnv = files.length === 0 ? [] : [{ name: 'RETROARCH_BIOS_FILES', value: JSON.stringify(bios) }]
   return {
     source: 'ROMs',
     key: '',
@@ -97,7 +98,7 @@ export function emulatorGame({ command, core, bios, isFlatpak, system, problem }
     display: isFlatpak ? undefined : romRoom(system.database, coreName(core) ?? '')?.display,
     command: [...command, '--fullscreen', '-L', core],
     folders: [core, ...files].filter(Boolean),
-    env: isFlatpak || files.length === 0 ? [] : [{ name: 'RETROARCH_BIOS_FILES', value: JSON.stringify(bios) }],
+    env: isFlatpak ? [] : [...biosEnv, ...runAheadEnv(system.database, coreName(core) ?? '')],
     launcher: isFlatpak ? 'package' : undefined,
     problem,
   }

@@ -147,6 +147,7 @@ function anyMessage(random: Random): InputMessage {
     () => ({ type: 'total', x: int32(), y: int32() }),
     () => ({ type: 'locks', caps: pressed, num: random(2) === 1 }),
     () => ({ type: 'phase', laterUs: int16() }),
+    () => ({ type: 'clock', laterUs: int16(), refreshNs: random(2 ** 32) }),
     () => ({ type: 'screen', widthPx: random(65536), heightPx: random(65536) }),
     () => ({ type: 'unplug', pad: random(16) }),
     () => ({ type: 'clipboard', text: anyText(random), more: pressed }),

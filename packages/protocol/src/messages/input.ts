@@ -15,6 +15,7 @@
 //   0x0a clipboard u8 type, u8 more, u16 byteLength,      0x15 voice    u8 type, u8 0, u16 byteLength, u32 seq, Opus
 //                 u32 seq, UTF-8
 //   0x0b screen   u8 type, u8 0, u16 0, u32 seq, u16 widthPx, u16 heightPx
+//   0x0c clock    u8 type, u8 0, i16 laterUs, u32 seq, u32 refreshNs
 //   0x13 total    u8 type, u8 0, u16 0, u32 seq, i32 x, i32 y
 //
 // `code` is a Linux evdev code (linux/input-event-codes.h): KEY_* for keys, BTN_LEFT.. for buttons. `seq` counts every
@@ -34,7 +35,8 @@
 //
 // `phase` is no input: pictures are wanted that many microseconds later, or earlier, so that each arrives shortly before
 // the player's screen shows it. Nor is `screen`: the size of the player's video area in device pixels, sent every second
-// to rooms whose stats have `followsPlayer`.
+// to rooms whose stats have `followsPlayer`. `clock` is `phase` with the time between two refreshes of the screen, for
+// rooms whose stats have `followsScreen`.
 
 import { MAX_HELD_CODES } from '../messages/limits.ts'
 import { MAX_GAMEPADS } from './gamepad.ts'
@@ -66,6 +68,7 @@ export type InputEvent =
   /** The sum of all relative motion so far, wrapped to 32 bits. */
   | { type: 'total'; x: number; y: number }
   | { type: 'phase'; laterUs: number }
+  | { type: 'clock'; laterUs: number; refreshNs: number }
   | { type: 'screen'; widthPx: number; heightPx: number }
   | ({ type: 'pad'; pad: number } & GamepadState)
   | { type: 'unplug'; pad: number }
@@ -86,6 +89,7 @@ const TYPE = {
   unplug: 9,
   clipboard: 10,
   screen: 11,
+  clock: 12,
   relative: 0x11,
   absolute: 0x12,
   total: 0x13,
@@ -128,10 +132,7 @@ export function encodeInput(message: InputMessage): Uint8Array<ArrayBuffer> {
       writePair(view, uint16(message.widthPx), uint16(message.heightPx))
       break
     case 'held':
-      view.setUint8(1, codes.length)
-      codes.forEach((code, i) => {
-        view.setUint16(HEADER_BYTES + 2 * i, code, true)
-      })
+      writeHeld(view, codes)
       break
     case 'text':
     case 'clipboard':
@@ -148,7 +149,8 @@ export function encodeInput(message: InputMessage): Uint8Array<ArrayBuffer> {
       view.setInt32(12, message.y, true)
       break
     case 'phase':
-      view.setInt16(2, int16(message.laterUs), true)
+    case 'clock':
+      writeTimes(view, message)
       break
     case 'unplug':
       view.setUint8(1, message.pad)
@@ -203,6 +205,16 @@ function writePair(view: DataView, first: number, second: number): void {
   view.setUint16(HEADER_BYTES + 2, second, true)
 }
 
+function writeHeld(view: DataView, codes: readonly number[]): void {
+  view.setUint8(1, codes.length)
+  for (const [i, code] of codes.entries()) view.setUint16(HEADER_BYTES + 2 * i, code, true)
+}
+
+function writeTimes(view: DataView, { laterUs, refreshNs }: { laterUs: number; refreshNs?: number }): void {
+  view.setInt16(2, int16(laterUs), true)
+  if (refreshNs !== undefined) view.setUint32(HEADER_BYTES, refreshNs, true)
+}
+
 function writeGamepad(view: DataView, { pad, buttons, sticks, triggers }: GamepadState & { pad: number }): void {
   view.setUint8(1, pad)
   view.setUint16(2, buttons, true)
@@ -229,7 +241,7 @@ function decodeGamepad(type: number, view: DataView): InputEvent | undefined {
   }
 }
 
-/** The messages that hold two distances, a position or a size. */
+/** The messages that hold two distances, a position, a size or a time. */
 function decodeMotion(type: number, view: DataView): InputEvent | undefined {
   if (view.byteLength !== HEADER_BYTES + (type === TYPE.total ? 8 : 4)) return undefined
   switch (type) {
@@ -241,6 +253,8 @@ function decodeMotion(type: number, view: DataView): InputEvent | undefined {
       return { type: 'absolute', x: view.getUint16(8, true), y: view.getUint16(10, true) }
     case TYPE.screen:
       return { type: 'screen', widthPx: view.getUint16(8, true), heightPx: view.getUint16(10, true) }
+    case TYPE.clock:
+      return { type: 'clock', laterUs: view.getInt16(2, true), refreshNs: view.getUint32(8, true) }
     case TYPE.total:
       return { type: 'total', x: view.getInt32(8, true), y: view.getInt32(12, true) }
     default:
@@ -312,6 +326,7 @@ function bodyLength(message: InputMessage, body: Uint8Array | undefined, codes: 
     case 'relative':
     case 'absolute':
     case 'screen':
+    case 'clock':
       return 4
     case 'total':
       return 8

@@ -135,6 +135,8 @@ export const streamStats = v.object({
    * page may ask for pictures that suit its screen. Missing from runners that do not know it.
    */
   choosesMoment: v.exactOptional(v.boolean()),
+  /** Whether the game can run at the rate of a player's screen; players then send `clock` messages. Missing = no. */
+  followsScreen: v.exactOptional(v.boolean()),
   /** What players may share with the room's programs beside input. Missing from runners that do not know it. */
   shares: v.exactOptional(v.object({ clipboard: v.boolean(), microphone: v.boolean() })),
   /** Whether the video takes the size of the first player's window; players then send `screen` messages. Missing = no. */

@@ -24,12 +24,19 @@ Dlsym realDlsym() {
   return reinterpret_cast<Dlsym>(function);
 }
 
-const Hook* hookOf(const char* name) {
-  for (const Hook* hook = name[0] == 'S' || name[0] == 'X' ? sdlHooks : openGlHooks; hook->name != nullptr; ++hook) {
+const Hook* hookIn(const Hook* hooks, const char* name) {
+  for (const Hook* hook = hooks; hook->name != nullptr; ++hook) {
     if (strcmp(hook->name, name) == 0)
       return hook;
   }
   return nullptr;
+}
+
+const Hook* hookOf(const char* name) {
+  if (name[0] != 'S' && name[0] != 'X')
+    return hookIn(openGlHooks, name);
+  const Hook* const hook = hookIn(sdlHooks, name);
+  return hook != nullptr ? hook : hookIn(textureHooks, name);
 }
 
 bool isOurs(const void* function) {

@@ -16,6 +16,7 @@ struct Hook {
 /// Each list ends with an entry without a name.
 extern const Hook openGlHooks[];
 extern const Hook sdlHooks[];
+extern const Hook textureHooks[];
 
 /// The function to hand to a game that has looked up `name` and found `real`, which may be null.
 void* hooked(const char* name, void* real);

@@ -4,12 +4,14 @@
 #include "checkpoints.h"
 #include "core.h"
 #include "frontend.h"
+#include "screen_clock.h"
 
 #include <errno.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -65,6 +67,18 @@ const char* describeGame() {
   return outcomeOf(runBetweenFrames(describe), text);
 }
 
+/// REFRESH_NS LATER_NS
+const char* followScreen(const char* argument) {
+  // Not strtol(), for which newer headers choose a symbol that older C libraries lack.
+  char* rest = nullptr;
+  const double refreshNs = strtod(argument, &rest);
+  const double laterNs = strtod(rest, nullptr);
+  if (!(refreshNs >= 0 && refreshNs <= INT32_MAX && laterNs >= INT32_MIN && laterNs <= INT32_MAX))
+    return "invalid times";
+  reportScreen(static_cast<int32_t>(refreshNs), static_cast<int32_t>(laterNs));
+  return kDone;
+}
+
 const char* answer(char* request) {
   char* const space = strchr(request, ' ');
   const char* const argument = space == nullptr ? "" : space + 1;
@@ -82,6 +96,8 @@ const char* answer(char* request) {
     return loadState(argument, !is("load"));
   if (is("reset"))
     return resetGame();
+  if (is("screen"))
+    return followScreen(argument);
   if (is("press"))
     return queueCommand(argument);
   if (is("fast-forward"))

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "core.h"
 
+#include "callbacks.h"
 #include "frontend.h"
+#include "run_ahead.h"
+#include "screen_clock.h"
 
 #include <pthread.h>
 #include <stdio.h>
@@ -20,20 +23,9 @@ constexpr timespec kSkippedFrame = {0, 15'000'000};
 constexpr int kLoadingFrames = 600;
 /// After so many frames, no poll is going to come: a paused core may be the one that asks for them.
 constexpr int kFramesWithoutPoll = 30;
-constexpr unsigned kSaveRam = 0;
 
 /// Only the emulator's thread uses this.
-struct {
-  void (*init)();
-  void (*deinit)();
-  void (*run)();
-  void (*reset)();
-  void (*setEnvironment)(Environment);
-  bool (*unserialize)(const void*, size_t);
-  size_t (*serializeSize)();
-  bool (*serialize)(void*, size_t);
-  void* (*memory)(unsigned);
-  size_t (*memorySize)(unsigned);
+struct : Core {
   bool isInitialized;
   bool isBusy;
   bool hasRun;
@@ -75,6 +67,7 @@ void serveJob() {
   pthread_mutex_lock(&mutex);
   if (wanted != nullptr) {
     core.isBusy = isJobRunning = true;
+    keepLastFrame(core);
     wanted->function(wanted->argument);
     core.isBusy = isJobRunning = false;
     wanted->hasRun = true;
@@ -94,6 +87,7 @@ void init() {
 
 void deinit() {
   suspendJobs();
+  endRunAhead();
   core.statePath[0] = '\0';
   core.deinit();
   core.isInitialized = false;
@@ -106,10 +100,12 @@ void setEnvironment(Environment ofRetroArch) {
 void run() {
   core.hasPolledInFrame = false;
   core.isBusy = true;
-  if (core.hasRun && core.loadingFrames == 0 && __atomic_load_n(&skipsFrames, __ATOMIC_RELAXED))
+  if (core.hasRun && core.loadingFrames == 0 && __atomic_load_n(&skipsFrames, __ATOMIC_RELAXED)) {
     nanosleep(&kSkippedFrame, nullptr);
-  else
-    core.run();
+  } else {
+    waitForFrame();
+    runNextFrame(core);
+  }
   core.isBusy = false;
   core.hasRun = true;
   if (core.loadingFrames > 0)
@@ -118,14 +114,30 @@ void run() {
   takesJobs = core.statePath[0] != '\0' && core.loadingFrames == 0;
   isLoading = isLoading && !takesJobs;
   pthread_mutex_unlock(&mutex);
-  // Run-ahead adds frames without a poll, and takes them back with whatever a job has changed.
+  // RetroArch's own run-ahead adds frames without a poll, and takes them back with whatever a job has changed.
   if (core.framesSincePoll < kFramesWithoutPoll)
     ++core.framesSincePoll;
   if (core.hasPolledInFrame || core.framesSincePoll == kFramesWithoutPoll)
     serveJob();
 }
 
+void getAvInfo(AvInfo* info) {
+  core.getAvInfo(info);
+  noteAvInfo(*info);
+}
+
+void reset() {
+  keepLastFrame(core);
+  core.reset();
+}
+
+bool serialize(void* data, size_t size) {
+  keepLastFrame(core);
+  return core.serialize(data, size);
+}
+
 bool unserialize(const void* data, size_t size) {
+  keepLastFrame(core);
   core.isBusy = true;
   const bool isLoaded = core.unserialize(data, size);
   core.isBusy = false;
@@ -148,13 +160,19 @@ void* wrapperOf(const char* name) {
     return reinterpret_cast<void*>(run);
   if (strcmp(name, "retro_set_environment") == 0)
     return reinterpret_cast<void*>(setEnvironment);
+  if (strcmp(name, "retro_get_system_av_info") == 0)
+    return reinterpret_cast<void*>(getAvInfo);
+  if (strcmp(name, "retro_reset") == 0)
+    return reinterpret_cast<void*>(reset);
+  if (strcmp(name, "retro_serialize") == 0)
+    return reinterpret_cast<void*>(serialize);
   return strcmp(name, "retro_unserialize") == 0 ? reinterpret_cast<void*>(unserialize) : nullptr;
 }
 
 }  // namespace
 
 bool isCoreFunction(const char* name) {
-  return wrapperOf(name) != nullptr;
+  return wrapperOf(name) != nullptr || isCallbackSetter(name);
 }
 
 void* lookUpInCore(Dlsym lookUp, void* library, const char* name) {
@@ -166,8 +184,11 @@ void* lookUpInCore(Dlsym lookUp, void* library, const char* name) {
       bind(core.setEnvironment, lookUp, library, "retro_set_environment") &&
       bind(core.unserialize, lookUp, library, "retro_unserialize") &&
       bind(core.serializeSize, lookUp, library, "retro_serialize_size") &&
+      bind(core.getAvInfo, lookUp, library, "retro_get_system_av_info") &&
       bind(core.serialize, lookUp, library, "retro_serialize");
-  return isBound ? wrapperOf(name) : lookUp(library, name);
+  if (!isBound)
+    return lookUp(library, name);
+  return isCallbackSetter(name) ? wrapCallbackSetter(name, lookUp(library, name)) : wrapperOf(name);
 }
 
 void setStatePath(const char* path, bool exists) {

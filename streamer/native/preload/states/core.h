@@ -15,7 +15,7 @@ using Dlsym = void* (*)(void*, const char*);
 /// Whether `lookUpInCore` handles this name.
 bool isCoreFunction(const char* name);
 
-/// Looks up a function of a core, and wraps it. A second instance, as run-ahead loads one, is left alone.
+/// Looks up a function of a core, and wraps it. A second instance, as RetroArch's run-ahead loads one, is left alone.
 void* lookUpInCore(Dlsym lookUp, void* library, const char* name);
 
 /// Notes where RetroArch has looked for the game's automatic state. It does so once, before the first frame.

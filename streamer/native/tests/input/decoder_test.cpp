@@ -29,7 +29,7 @@ void checkMessage(const InputMessage& message, const Json& expected) {
       {"relative", InputType::relative}, {"absolute", InputType::absolute}, {"locks", InputType::locks},
       {"phase", InputType::phase},       {"pad", InputType::gamepad},       {"unplug", InputType::unplug},
       {"total", InputType::total},       {"voice", InputType::voice},       {"clipboard", InputType::clipboard},
-      {"screen", InputType::screen}};
+      {"screen", InputType::screen},     {"clock", InputType::clock}};
   CHECK(message.type == types.at(expected["type"].text));
   CHECK(message.seq == static_cast<uint32_t>(expected["seq"].number));
   if (expected["code"].kind == Json::Kind::number) {
@@ -43,6 +43,10 @@ void checkMessage(const InputMessage& message, const Json& expected) {
   for (const char* name : {"y", "dy", "heightPx"}) {
     if (expected[name].kind == Json::Kind::number)
       CHECK(message.y == expected[name].number);
+  }
+  if (expected["refreshNs"].kind == Json::Kind::number) {
+    CHECK(message.refreshNs == expected["refreshNs"].number);
+    CHECK(message.laterUs == expected["laterUs"].number);
   }
   if (expected["caps"].kind == Json::Kind::boolean) {
     CHECK(message.capsLock == expected["caps"].boolean);

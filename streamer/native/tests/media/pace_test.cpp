@@ -174,6 +174,14 @@ TEST_CASE("the first player's screen is served, and another one's when that has 
   CHECK(phase.take() == 9 * kMs);
 }
 
+TEST_CASE("a game gets the clock of the first player's screen, at most twice a second") {
+  ScreenPhase phase;
+  CHECK(phase.takesClockOf("anna", kSecond));
+  CHECK_FALSE(phase.takesClockOf("anna", kSecond + 100 * kMs));
+  CHECK_FALSE(phase.takesClockOf("ben", 2 * kSecond));
+  CHECK(phase.takesClockOf("anna", 2 * kSecond));
+}
+
 TEST_CASE("who wants fewer pictures gets half of them, and all again later") {
   Pace pace(60);
   pace.setHalved(true);

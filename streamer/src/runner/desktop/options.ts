@@ -19,6 +19,8 @@ export interface DesktopOptions {
   followPlayer: boolean
   /** Layout of its keyboard, as XKB names it. */
   keyboardLayout: string
+  /** Whether no program in the room can use OpenGL. */
+  needsNoOpenGl?: boolean
   /** The run's private folder. */
   folder: string
   env: Readonly<Record<string, string>>

@@ -45,6 +45,7 @@ const RESERVE: Resolution = { widthPx: 2560, heightPx: 1600 }
 export function xvfbStep(options: DesktopOptions, mayOffload = false, proven: Offers = {}): Pick<Step, 'start'> {
   const { flavor, folder, env, screen, onDisplay, log } = options
   const largest = framebufferSize(options)
+  const hasGlx = !options.needsNoOpenGl || mayOffload || Object.keys(proven).length > 0
   return {
     start: () => {
       const authority = authorityIn(folder)
@@ -59,7 +60,7 @@ export function xvfbStep(options: DesktopOptions, mayOffload = false, proven: Of
           {
             name: 'Xvfb',
             command: 'Xvfb',
-            args: xvfbArgs(largest, { authority, screenFolder, number: unusedDisplayNumber() }),
+            args: xvfbArgs(largest, { authority, screenFolder, number: unusedDisplayNumber() }, hasGlx),
             env,
             onStdout: number.resolve,
             onStderr: (line) => log.debug({ line }, 'desktop says'),
@@ -74,12 +75,8 @@ export function xvfbStep(options: DesktopOptions, mayOffload = false, proven: Of
           const resize = await shrinkScreen(x11, options, screenFolder)
           await setLayout(options, offers)
           const drawing = await chooseRenderer({ ...options, env: { ...env, ...offers } }, mayOffload, signal)
-          if (findProgram('openbox', env['PATH'] ?? '') === undefined) {
-            log.warn('openbox is not installed: dialogs and second windows of the game may get no keys')
-          } else {
-            manager = startWindowManager({ folder, env: { ...env, ...offers }, log })
-            await untilManaged(manager, options)
-          }
+          manager = startOpenbox(options, offers)
+          if (manager !== undefined) await untilManaged(manager, options)
           open.use(new WindowFitter({ x11, resize, largest, expectsModes: flavor === 'windows', screen, log }))
           return { ...offers, ...proven, ...drawing }
         },
@@ -125,6 +122,13 @@ async function chooseRenderer(
   log.info({ renderer: offload.renderer, failures: offload.failures }, 'tried to let the card draw on Xvfb')
   onRenderer(offload.renderer, offload.problem)
   return offload.env
+}
+
+function startOpenbox({ folder, env, log }: DesktopOptions, offers: Offers): WindowManager | undefined {
+  if (findProgram('openbox', env['PATH'] ?? '') !== undefined)
+    return startWindowManager({ folder, env: { ...env, ...offers }, log })
+  log.warn('openbox is not installed: dialogs and second windows of the game may get no keys')
+  return undefined
 }
 
 async function untilManaged({ ready }: WindowManager, { log }: DesktopOptions): Promise<void> {
@@ -173,7 +177,11 @@ interface ScreenPlace {
 }
 
 /** Arguments of Xvfb. Pure. */
-function xvfbArgs({ widthPx, heightPx }: Resolution, { authority, screenFolder, number }: ScreenPlace): string[] {
+function xvfbArgs(
+  { widthPx, heightPx }: Resolution,
+  { authority, screenFolder, number }: ScreenPlace,
+  hasGlx: boolean,
+): string[] {
   return [
     ...(screenFolder === undefined ? [] : ['-fbdir', screenFolder]),
     ...(number === undefined ? [] : [`:${number}`]),
@@ -182,6 +190,8 @@ function xvfbArgs({ widthPx, heightPx }: Resolution, { authority, screenFolder, 
     ...['-screen', '0', `${widthPx}x${heightPx}x24`],
     ...['-nolisten', 'tcp'],
     ...['-auth', authority],
+    // For GLX, Xvfb loads Mesa and LLVM, which take five times as much memory as the rest of it.
+    ...(hasGlx ? [] : ['-extension', 'GLX']),
     // The desktop must outlive its last window, and must not go dark.
     ...['-noreset', '-s', '0', '-dpi', '96'],
   ]

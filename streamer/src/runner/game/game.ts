@@ -9,6 +9,7 @@ import { CONFINE, SYSTEM_PATH } from '../../system/confined.ts'
 import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
 import type { Screen } from '../desktop/screen.ts'
 import { Emulator } from '../emulator/emulator.ts'
+import type { EmulatorClock } from '../emulator/emulator-clock.ts'
 import type { EmulatorRequests } from '../emulator/emulator-requests.ts'
 import { gameStart } from '../home/working-directory.ts'
 import type { GameStart } from '../home/working-directory.ts'
@@ -18,6 +19,7 @@ import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, RunningStep, Step, StepEnd } from '../steps/step.ts'
 import type { StepChange } from '../steps/step-change.ts'
 import { installerEnd } from '../windows/installer-end.ts'
+import { followsScreen } from '../launcher/retroarch/timing.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { prepareDoom } from './doom-gamepad.ts'
 import type { GameLog } from './game-log.ts'
@@ -54,6 +56,8 @@ export interface GameOptions {
   pauser?: GamePauser | undefined
   /** Gets the game, if that has checkpoints. */
   emulatorRequests?: EmulatorRequests
+  /** Likewise, if the game may follow the player's screen. */
+  gameClock?: EmulatorClock
   /** Told when the game is asked to quit, and when it had to be killed. */
   onChange: (change: StepChange) => void
   /** Told every few seconds whether a game that is ready has a window. */
@@ -155,11 +159,12 @@ function prepareWineFolder(env: Variables, log: Logger): void {
 
 /** Gives a game that is ready to those who control it, until `ended` aborts. */
 function handOver(
-  { pauser, emulatorRequests, onWindowCheck }: GameOptions,
+  { pauser, emulatorRequests, gameClock, onWindowCheck }: GameOptions,
   { processes, checkpoints, env }: { processes: Pausable; checkpoints: Checkpoints | undefined; env: Variables },
   ended: AbortSignal,
 ): void {
   if (checkpoints) emulatorRequests?.setEmulator(new Emulator(checkpoints.ask.bind(checkpoints), env), ended)
+  if (checkpoints && followsScreen(env)) gameClock?.setEmulator(checkpoints.ask.bind(checkpoints), ended)
   pauser?.setGame(checkpoints ? withCheckpoints(processes, checkpoints) : processes, ended)
   void checkWindows(env, onWindowCheck, ended)
 }

@@ -7,7 +7,7 @@ import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { fitGameVideo } from './game-video.ts'
 import { RetroArchConfig } from './retroarch/config-file.ts'
-import { hasOwnLook } from './retroarch/video.ts'
+import { hasOwnLook, needsNoOpenGl } from './retroarch/video.ts'
 
 const ON_CPU = { SDL_FRAMEBUFFER_ACCELERATION: '0' }
 const STRETCHED = { VIDEO_ASPECT_RATIO: '4:3' }
@@ -107,4 +107,17 @@ test("Doom loses its border, unless the view's size is the player's own", (t) =>
     start({}, 'chocolate-doom')
     assert.equal(readFileSync(file, 'utf8'), `screenblocks  ${played}\n`)
   }
+})
+
+test('a room does without GLX only if neither the player nor any core in the menu can need OpenGL', (t) => {
+  const needsNone = (settings: Record<string, string>, core: string, env = {}) => {
+    const home = aHome(t, { libretro_directory: '~/cores', ...settings })
+    home.put(`cores/${core}_libretro.so`, '')
+    return needsNoOpenGl({ ...home.env, ...env }, ['retroarch', '-L', 'gambatte', '/a.gb'])
+  }
+  assert.ok(needsNone({}, 'nestopia'))
+  assert.ok(!needsNone({}, 'mupen64plus_next'))
+  assert.ok(!needsNone({}, 'without_an_info_file'))
+  assert.ok(!needsNone({ video_driver: 'glcore' }, 'nestopia'))
+  assert.ok(!needsNone({}, 'nestopia', { SDL_RENDER_DRIVER: 'opengl' }))
 })

@@ -26,6 +26,8 @@ import { romOfCommand } from './retroarch/roms.ts'
 import { separateSaves } from './retroarch/saves.ts'
 import { withPlainSheets } from './retroarch/sheets.ts'
 import { dropStaleStates, hasAutomaticStates } from './retroarch/states.ts'
+import { timingEnv } from './retroarch/timing.ts'
+import { needsNoOpenGl } from './retroarch/video.ts'
 import { sharedFolders, withSharedFolders } from './shared-folders.ts'
 import { acceptSteamLicense, requireNoOtherSteam } from './steam.ts'
 
@@ -42,7 +44,7 @@ export interface LauncherOptions {
     | 'pauseWithoutPlayers'
     | 'workingDirectory'
   > &
-    Partial<Pick<StreamSettings, 'seats'>>
+    Partial<Pick<StreamSettings, 'seats' | 'onExit'>>
   /** Environment of the game, without desktop and sound. */
   gameEnv: Variables
   /** Environment of the bus. */
@@ -66,6 +68,8 @@ export interface Launch extends AsyncDisposable {
   beforeStart: () => GameResume | undefined
   /** Whether the game's environment has the library that writes checkpoints. */
   hasCheckpoints: boolean
+  /** Whether the game cannot come to use OpenGL in this room, provided that the CPU draws it. */
+  needsNoOpenGl?: boolean
   /** Completes the game's environment. */
   env: (game: Variables) => Variables
 }
@@ -141,6 +145,7 @@ async function retroArchLaunch(
   const hasCheckpoints = hasStates === true && 'LD_PRELOAD' in gamepadEnv && hasStatesLibrary()
   if (hasStates && !hasCheckpoints)
     warn(`a crash may lose progress: ${STATES_LIBRARY} is not built, or cannot be loaded`)
+  const timing = await orWarn(warn, 'the game has no run-ahead', () => timingEnv(env, command))
   const beforeStart = (): GameResume | undefined => {
     const resume = dropStaleStates(env, warn, romOfCommand(sorted, cwd))
     if (!isRomChanged) return resume
@@ -151,7 +156,9 @@ async function retroArchLaunch(
     command: sorted,
     beforeStart,
     hasCheckpoints,
-    env: (game) => (hasCheckpoints ? withStatesLibrary(game, gamepadEnv) : game),
+    // A game that restarts in its room may do so with a video driver that the player has chosen meanwhile.
+    needsNoOpenGl: settings.onExit === 'end' && needsNoOpenGl(env, command),
+    env: (game) => (hasCheckpoints ? withStatesLibrary({ ...game, ...timing }, gamepadEnv) : game),
   }
 }
 

@@ -150,6 +150,12 @@ export class InputSender {
     this.#transmit({ type: 'phase', laterUs: Math.round(1_000 * laterMs) }, 'input')
   }
 
+  /** The same for a game that can also take the screen's rate. */
+  clock(laterMs: number, refreshMs: number): void {
+    const times = { laterUs: Math.round(1_000 * laterMs), refreshNs: Math.round(1_000_000 * refreshMs) }
+    this.#transmit({ type: 'clock', ...times }, 'input')
+  }
+
   /** Reports the size of the video area in device pixels. False = not sent. */
   screen(widthPx: number, heightPx: number): boolean {
     return this.#transmit({ type: 'screen', widthPx, heightPx }, 'input')

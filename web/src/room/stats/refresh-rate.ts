@@ -2,7 +2,7 @@
 // Measures the display's refresh period, which no browser API reports. The measurement repeats because a window can
 // move to another display.
 
-const SAMPLES = 30
+const SAMPLES = 60
 const EVERY_MS = 30_000
 
 export class RefreshRate {
@@ -26,8 +26,18 @@ export class RefreshRate {
         this.#measure(times)
         return
       }
-      const periods = times.slice(1).map((time, i) => time - (times[i] ?? time))
-      this.#periodMs = periods.toSorted((a, b) => a - b)[SAMPLES / 2]
+      this.#periodMs = refreshPeriodMs(times)
     })
   }
+}
+
+/**
+ * The period of a screen from the times of animation frames. Browsers round those times, and a busy page skips some.
+ * So this is the mean of the gaps that last about one refresh.
+ */
+export function refreshPeriodMs(times: readonly number[]): number | undefined {
+  const gaps = times.slice(1).map((time, i) => time - (times[i] ?? time))
+  const usual = gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? 0
+  const single = gaps.filter((gap) => Math.round(gap / usual) === 1)
+  return single.length === 0 ? undefined : single.reduce((sum, gap) => sum + gap) / single.length
 }

@@ -22,14 +22,17 @@ export class ScreenPhase {
   readonly #waitsMs: number[] = []
   #quietUntilMs = 0
 
-  /** A frame was ready at `readyMs` and shown by the refresh of `shownMs`. Returns a wish once a second or so. */
-  add({ readyMs, shownMs }: { readyMs: number; shownMs: number }, refreshMs: number): number | undefined {
+  /** A frame was ready at `readyMs` and shown by the refresh of `shownMs`. Returns `wantedLaterMs` about once a second. */
+  add(
+    { readyMs, shownMs }: { readyMs: number; shownMs: number },
+    refreshMs: number,
+  ): { laterMs: number | undefined } | undefined {
     if (shownMs < this.#quietUntilMs) return undefined
     this.#waitsMs.push(shownMs - readyMs)
     if (this.#waitsMs.length < FRAMES) return undefined
     const laterMs = wantedLaterMs(this.#waitsMs.splice(0), refreshMs)
     this.#quietUntilMs = shownMs + SETTLE_MS
-    return laterMs
+    return { laterMs }
   }
 
   /** Another stream, or another screen. */

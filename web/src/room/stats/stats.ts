@@ -4,6 +4,7 @@
 
 import type { EncoderInfo, FrameEcho, Rendition, StreamStats } from '@nestri/protocol'
 import { type Lag, lagCause, type LagStats, percentile, roomLagStats } from '@nestri/protocol/viewer'
+import type { InputSender } from '../input/input-sender.ts'
 import { type CaptureReport, LatencyJoin } from './latency.ts'
 import { RefreshRate } from './refresh-rate.ts'
 import { statsBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerStats } from './sample.ts'
@@ -44,8 +45,8 @@ export interface StatsSource {
   connection: () => { pc: RTCPeerConnection; track: MediaStreamTrack } | undefined
   rendition: () => Rendition
   backlogBytes: () => number
-  /** Pictures would suit this screen better that much later; negative = earlier. */
-  wantLater: (laterMs: number) => void
+  /** Gets what would suit this screen. */
+  sender: () => Pick<InputSender, 'phase' | 'clock'>
 }
 
 interface CaptureSource {
@@ -123,10 +124,13 @@ export class StatsCollector {
   }
 
   #followScreen({ presentationTime: readyMs }: VideoFrameCallbackMetadata, shownMs: number): void {
-    if (this.#room?.stats?.choosesMoment !== true) return
-    const refreshMs = this.#refresh.periodMs
-    const laterMs = refreshMs === undefined ? undefined : this.#phase.add({ readyMs, shownMs }, refreshMs)
-    if (laterMs !== undefined) this.#source.wantLater(laterMs)
+    const { choosesMoment = false, followsScreen = false } = this.#room?.stats ?? {}
+    const refreshMs = choosesMoment || followsScreen ? this.#refresh.periodMs : undefined
+    const wish = refreshMs === undefined ? undefined : this.#phase.add({ readyMs, shownMs }, refreshMs)
+    if (refreshMs === undefined || wish === undefined) return
+    // Frames have no phase until the game has the screen's rate, so that is reported in any case.
+    if (!choosesMoment) this.#source.sender().clock(wish.laterMs ?? 0, refreshMs)
+    else if (wish.laterMs !== undefined) this.#source.sender().phase(wish.laterMs)
   }
 
   async #collect(): Promise<void> {

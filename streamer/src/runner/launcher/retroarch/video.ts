@@ -3,7 +3,7 @@
 // player's own settings win, unless they need an OpenGL that the image lacks.
 
 import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { streamerEnv } from '@nestri/protocol'
 import { TemporarySettings } from '../../home/temporary-settings.ts'
 import type { GameDefaults } from '../../home/temporary-settings.ts'
@@ -60,18 +60,11 @@ const MAX_OVERRIDES = 200
  */
 export function fitRetroArch(env: Variables, command: readonly string[]): void {
   const config = new RetroArchConfig(env)
-  const { core, hasOwnConfig } = readCommand(command)
   if (!config.exists) return
   const settings = temporarySettings(config)
   // The runner sets this if the CPU draws, unless the room's own variables say otherwise.
-  const drawsOnCpu =
-    env['SDL_FRAMEBUFFER_ACCELERATION'] === '0' && (env['SDL_RENDER_DRIVER'] ?? 'software') === 'software'
-  const avoidsOpenGl =
-    drawsOnCpu &&
-    !hasOwnConfig &&
-    !coreUsesOpenGl(core) &&
-    !mayRotate(core, config) &&
-    !playerUsesOpenGl(config, settings)
+  const drawsOnCpu = usesSoftwareRenderer(env)
+  const avoidsOpenGl = drawsOnCpu && canAvoidOpenGl(config, settings, command)
   const lacksOpenGl = env[LACKS_OPENGL_VARIABLE] === '1'
   const wanted = {
     // Otherwise RetroArch waits for the script xdg-screensaver before its first frame.
@@ -81,6 +74,26 @@ export function fitRetroArch(env: Variables, command: readonly string[]): void {
     ...(streamerEnv.aspectRatio.name in env && fillingSettings(env)),
   }
   settings.apply(wanted, lacksOpenGl ? ['video_driver', 'menu_driver'] : [])
+}
+
+/**
+ * Whether `fitRetroArch` is going to avoid OpenGL if the CPU draws, and no core that the menu could load needs it.
+ * False if the settings cannot be read.
+ * @param env of the game, without desktop and sound
+ */
+export function needsNoOpenGl(env: Variables, command: readonly string[]): boolean {
+  try {
+    const config = new RetroArchConfig(env)
+    const cores = installedCores(config)
+    return (
+      basename(command[0] ?? '') === 'retroarch' &&
+      usesSoftwareRenderer({ SDL_FRAMEBUFFER_ACCELERATION: '0', ...env }) &&
+      canAvoidOpenGl(config, temporarySettings(config), command) &&
+      cores?.every((core) => systemCoreInfo(core, 'corename').length > 0 && !coreUsesOpenGl(core)) === true
+    )
+  } catch {
+    return false
+  }
 }
 
 /** Undoes `fitRetroArch`, and throws as it does. */
@@ -112,6 +125,15 @@ function temporarySettings(config: RetroArchConfig): TemporarySettings {
   return new TemporarySettings(config, { ...DEFAULTS, menu_driver: [menu, 'xmb'] }, config.filesAt(record), record)
 }
 
+function usesSoftwareRenderer(env: Variables): boolean {
+  return env['SDL_FRAMEBUFFER_ACCELERATION'] === '0' && (env['SDL_RENDER_DRIVER'] ?? 'software') === 'software'
+}
+
+function canAvoidOpenGl(config: RetroArchConfig, settings: TemporarySettings, command: readonly string[]): boolean {
+  const { core, hasOwnConfig } = readCommand(command)
+  return !hasOwnConfig && !coreUsesOpenGl(core) && !mayRotate(core, config) && !playerUsesOpenGl(config, settings)
+}
+
 /** If another core asks for OpenGL, such as one that the menu loads, RetroArch changes its driver by itself. */
 function coreUsesOpenGl(core: string): boolean {
   return systemCoreInfo(core, 'hw_render').includes('true') || systemCoreInfo(core, 'required_hw_api').some(Boolean)
@@ -119,12 +141,15 @@ function coreUsesOpenGl(core: string): boolean {
 
 /** Without a core in the command, the menu may load any installed one. */
 function mayRotate(core: string, config: RetroArchConfig): boolean {
-  if (core !== '') return ROTATING_CORE.test(core)
+  return (core === '' ? installedCores(config) : [core])?.some((name) => ROTATING_CORE.test(name)) ?? true
+}
+
+/** The cores that the menu offers, such as `gambatte`. Undefined if their folder is closed to us. */
+function installedCores(config: RetroArchConfig): string[] | undefined {
   const folder = config.pathOf('libretro_directory', 'cores')
   const files = folder.startsWith('/usr/') ? new UntrustedFolder('/usr') : config.filesAt(folder)
-  return (
-    !files.contains(folder) || files.list(folder).some(({ name }) => ROTATING_CORE.test(name) && name.endsWith('.so'))
-  )
+  if (!files.contains(folder)) return undefined
+  return files.list(folder).flatMap(({ name }) => /^(.+?)(?:_libretro)?\.so$/.exec(name)?.[1] ?? [])
 }
 
 function playerUsesOpenGl(config: RetroArchConfig, settings: TemporarySettings): boolean {

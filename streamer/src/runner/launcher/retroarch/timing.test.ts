@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import type { TestContext } from 'node:test'
+import { RetroArchConfig } from './config-file.ts'
+import { followsScreen, timingEnv } from './timing.ts'
+
+const OWN_TIMER = { vrr_runloop_enable: 'true', video_vsync: 'false' }
+
+function aHome(t: TestContext, settings: Record<string, string> = {}, override = '') {
+  const HOME = mkdtempSync(join(tmpdir(), 'nestri-timing-'))
+  t.after(() => rmSync(HOME, { recursive: true }))
+  new RetroArchConfig({ HOME }).set({ run_ahead_enabled: 'false', run_ahead_frames: '1', ...settings })
+  mkdirSync(join(HOME, '.config/retroarch/config/Gambatte'), { recursive: true })
+  writeFileSync(join(HOME, '.config/retroarch/config/Gambatte/a.cfg'), override)
+  return { HOME }
+}
+
+function runsAhead(env: Record<string, string>, core = 'gambatte'): boolean {
+  return 'NESTRI_RUN_AHEAD' in timingEnv({ RETROARCH_RUN_AHEAD: '1', ...env }, ['retroarch', '-L', core, '/a.gb'])
+}
+
+test('run-ahead needs the variable and a core that gains by it', (t) => {
+  assert.ok(runsAhead(aHome(t)))
+  assert.ok(runsAhead(aHome(t), '/games/cores/snes9x_libretro.so'))
+  assert.ok(!runsAhead(aHome(t), 'bsnes_mercury_performance'))
+  assert.ok(!runsAhead({ ...aHome(t), RETROARCH_RUN_AHEAD: '0' }))
+})
+
+test("a player's own setting for run-ahead wins, also in an override", (t) => {
+  for (const own of [{ run_ahead_enabled: 'true' }, { run_ahead_frames: '2' }, { preemptive_frames_enable: 'true' }])
+    assert.ok(!runsAhead(aHome(t, own)), JSON.stringify(own))
+  assert.ok(!runsAhead(aHome(t, {}, 'run_ahead_enabled = "false"')))
+})
+
+test("a room's own sound buffer stays", (t) => {
+  assert.deepEqual(timingEnv(aHome(t), ['retroarch']), { PULSE_LATENCY_MSEC: '40' })
+  assert.deepEqual(timingEnv({ ...aHome(t), PULSE_LATENCY_MSEC: '20' }, ['retroarch']), {})
+})
+
+test("a game follows the screen only on RetroArch's own timer, and unless the host has switched that off", (t) => {
+  assert.ok(followsScreen(aHome(t, OWN_TIMER)))
+  assert.ok(!followsScreen(aHome(t, { ...OWN_TIMER, video_vsync: 'true' })))
+  assert.ok(!followsScreen(aHome(t, OWN_TIMER, 'video_vsync = "true"')))
+  assert.ok(!followsScreen({ ...aHome(t, OWN_TIMER), RETROARCH_FOLLOW_SCREEN: '0' }))
+})

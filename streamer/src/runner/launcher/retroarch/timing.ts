@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides what the states library (native/preload/states) may change in the timing of RetroArch's frames. None of it is
+// stored in RetroArch's settings.
+
+import { canRunAhead, FOLLOW_SCREEN_VARIABLE, RUN_AHEAD_VARIABLE } from '@nestri/protocol'
+import { RetroArchConfig, settingIn } from './config-file.ts'
+import { overridesOf } from './overrides.ts'
+import { readCommand } from './roms.ts'
+
+type Variables = Readonly<Record<string, string>>
+
+/** RetroArch's own settings for run-ahead, with their defaults. */
+const RUN_AHEAD_DEFAULTS = { run_ahead_enabled: 'false', run_ahead_frames: '1', preemptive_frames_enable: 'false' }
+/** With these, RetroArch paces frames by its own timer, and leaves the rate of the sound alone. */
+const OWN_TIMER = { vrr_runloop_enable: 'true', video_vsync: 'false' }
+/** Bounds the time that a start spends on a hostile home. */
+const MAX_OVERRIDES = 200
+/** The library hands a whole frame of sound on at once. With the usual 20 ms, a busy machine then loses speed. */
+const SOUND_BUFFER = { PULSE_LATENCY_MSEC: '40' }
+
+/**
+ * The variables that a RetroArch with the states library gets.
+ * @param env of the game, without desktop and sound
+ * @throws {Error} if the settings cannot be read
+ */
+export function timingEnv(env: Variables, command: readonly string[]): Variables {
+  const isWanted = env[RUN_AHEAD_VARIABLE] === '1' && canRunAhead(readCommand(command).core)
+  return {
+    ...(!('PULSE_LATENCY_MSEC' in env) && SOUND_BUFFER),
+    ...(isWanted && !hasOwnRunAhead(new RetroArchConfig(env)) && { NESTRI_RUN_AHEAD: '1' }),
+  }
+}
+
+/** Whether a RetroArch that has started may follow the player's screen. False if its settings cannot be read. */
+export function followsScreen(env: Variables): boolean {
+  try {
+    const config = new RetroArchConfig(env)
+    const hasOwnTimer = Object.entries(OWN_TIMER).every(([key, value]) => config.get(key) === value)
+    return env[FOLLOW_SCREEN_VARIABLE] !== '0' && hasOwnTimer && !isOverridden(config, Object.keys(OWN_TIMER))
+  } catch {
+    return false
+  }
+}
+
+function hasOwnRunAhead(config: RetroArchConfig): boolean {
+  const isChanged = Object.entries(RUN_AHEAD_DEFAULTS).some(([key, usual]) => (config.get(key) ?? usual) !== usual)
+  return isChanged || isOverridden(config, Object.keys(RUN_AHEAD_DEFAULTS))
+}
+
+function isOverridden(config: RetroArchConfig, keys: readonly string[]): boolean {
+  return overridesOf(config)
+    .slice(0, MAX_OVERRIDES)
+    .map((file) => config.filesAt(file).read(file)?.toString() ?? '')
+    .some((text) => keys.some((key) => settingIn(text, key) !== undefined))
+}
