@@ -14,6 +14,7 @@ const BUILDS = {
   latency: [...MEDIA, 'window'],
   sessions: MEDIA,
   starts: MEDIA,
+  roms: MEDIA,
   codecs: MEDIA,
   encoders: ['addon'],
   renditions: MEDIA,

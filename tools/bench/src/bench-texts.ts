@@ -4,6 +4,7 @@
 import { LINES_TEXTS } from './lines/texts.ts'
 import type { BenchText, Headline } from './markdown.ts'
 import { MOONLIGHT_TEXT } from './moonlight/texts.ts'
+import { ROMS_TEXT } from './roms/texts.ts'
 import { STARTS_HEADLINES, STARTS_TEXTS } from './starts/texts.ts'
 import { ROOM_TEXTS } from './support/room-texts.ts'
 import { SESSIONS_TEXT, WINDOWS_TEXT } from './sessions/texts.ts'
@@ -129,6 +130,7 @@ are pressed in the page come back as cells in the frame.`,
   ...LINES_TEXTS,
   MOONLIGHT_TEXT,
   SESSIONS_TEXT,
+  ROMS_TEXT,
   WINDOWS_TEXT,
   ...STARTS_TEXTS,
   {
