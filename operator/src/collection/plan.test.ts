@@ -78,7 +78,7 @@ test("spec.room changes a ROM's defaults, but neither its command nor its confin
   assert.deepEqual(runner.launchCommand, ['retroarch', '--fullscreen', '-L', 'gambatte', '/games/a.gb'])
   assert.deepEqual(
     runner.env.map(({ value }) => value),
-    ['b', '{"x":"/games/bios/X"}'],
+    ['b', '{"x":"/games/bios/X"}', '1'],
   )
   assert.deepEqual([storage.library.readOnly, storage.folders], [true, [{ path: '/games/a.gb' }]])
 })

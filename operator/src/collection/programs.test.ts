@@ -91,7 +91,7 @@ test("the image, Secrets and network in a mixed collection's room stay with its 
   const fields = async (title: string) => {
     await world.scan('all')
     const { runner, sandbox, capture } = roomOf(gameOf(world, title))
-    return [runner.image, runner.env.length, sandbox?.network, capture]
+    return [runner.image, runner.env.filter(({ name }) => name === 'A').length, sandbox?.network, capture]
   }
   assert.deepEqual(await fields('Kart'), ['ours', 1, 'internet', 'x11'])
   assert.deepEqual(await fields('Day'), ['', 0, 'none', 'x11'])
