@@ -5,14 +5,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { after, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
-import {
-  fourPlayersMegaDriveRom,
-  fourPlayersNesRom,
-  fourPlayersSnesRom,
-  laggingRom,
-  nonFreeCore,
-  pressesIn,
-} from '@nestri/testing/roms'
+import { fourPlayersNesRom, fourPlayersSnesRom, laggingRom, nonFreeCore, pressesIn } from '@nestri/testing/roms'
 import fc from 'fast-check'
 import { RetroArchConfig } from '../src/runner/launcher/retroarch/config-file.ts'
 import { Player, SOON } from './support/retroarch-player.ts'
@@ -23,18 +16,15 @@ const RIGHT = 8
 const BOOT = Array.from({ length: 30 }, () => 0)
 const PRESS = [...BOOT, RIGHT, RIGHT, RIGHT, RIGHT]
 const UNLIMITED = { vrr_runloop_enable: 'false', video_refresh_rate: '1000', audio_sync: 'false' }
+/** Only with a real video driver does RetroArch say which frames it hides. */
+const SDL = { video_driver: 'sdl2', pause_nonactive: 'false' }
+const SDL_WITHOUT_SCREEN = { SDL_VIDEODRIVER: 'dummy', SDL_RENDER_DRIVER: 'software' }
 const GAME_BOY_FPS = 4_194_304 / 70_224
-const GAME_BOY = { core: async () => 'gambatte', extension: 'gb', rom: laggingRom(), options: [] as string[] }
+const GAME_BOY = { core: async () => 'gambatte', extension: 'gb', rom: laggingRom() }
 const CONSOLES = {
   Gambatte: GAME_BOY,
   Nestopia: { ...GAME_BOY, core: async () => 'nestopia', extension: 'nes', rom: fourPlayersNesRom() },
   Snes9x: { ...GAME_BOY, core: async () => await nonFreeCore('snes9x'), extension: 'sfc', rom: fourPlayersSnesRom() },
-  'Genesis Plus GX': {
-    core: async () => await nonFreeCore('genesis_plus_gx'),
-    extension: 'gen',
-    rom: fourPlayersMegaDriveRom({ lags: true }),
-    options: ['--device=1:1537'],
-  },
 }
 
 const probe = new FrameProbe()
@@ -50,7 +40,7 @@ function playerOf(settings: Record<string, string>, { extension, rom } = GAME_BO
 async function play(input: number[], env = {}, settings = {}, system = GAME_BOY): Promise<Frame[]> {
   using player = playerOf({ ...UNLIMITED, ...settings }, system)
   player.core = await system.core()
-  const options = [`--max-frames=${input.length}`, ...system.options]
+  const options = [`--max-frames=${input.length}`]
   await using game = await player.start({ options, ...probe.attach(input, env) })
   assert.equal((await game.exited).code, 0)
   return probe.frames
@@ -125,8 +115,8 @@ test("run-ahead switches itself off if the machine cannot keep the game's speed"
 })
 
 test('a game takes the rate of a screen within 1 % of its own, with sound to match, and leaves it again', async () => {
-  using player = playerOf({})
-  await using game = await player.start(probe.attach([]))
+  using player = playerOf(SDL)
+  await using game = await player.start(probe.attach([], SDL_WITHOUT_SCREEN))
   await game.checkpoint()
   const playOn = async (hz: number) => {
     assert.equal(await game.checkpoints.ask(`screen ${Math.round(1e9 / hz)} 0`), 'done')
@@ -145,4 +135,18 @@ test('a game takes the rate of a screen within 1 % of its own, with sound to mat
     assert.ok(Math.abs(played.fps - fps) < 0.2, `${played.fps} frames a second on ${hz} Hz`)
     assert.ok(Math.abs(played.sampleRate / 32_768 - fps / GAME_BOY_FPS) < 1e-4, `${played.sampleRate} on ${hz} Hz`)
   }
+})
+
+test("a game with RetroArch's own run-ahead keeps its speed when a screen reports its rate", async () => {
+  using player = playerOf({ ...SDL, run_ahead_enabled: 'true', run_ahead_secondary_instance: 'false' })
+  await using game = await player.start(probe.attach([], SDL_WITHOUT_SCREEN))
+  await game.checkpoint()
+  assert.equal(await game.checkpoints.ask(`screen ${Math.round(1e9 / 60.25)} 0`), 'done')
+  const from = probe.frames.length + 10
+  await waitFor(() => probe.frames.length >= from + 120, { what: 'frames', ...SOON })
+  const frames = probe.frames.slice(from)
+  // RetroArch runs the core twice for each frame that it shows.
+  const gaps = frames.slice(60, 120).map(({ endMs }, at) => (endMs - (frames[at]?.endMs ?? 0)) / 30)
+  const fps = 1_000 / (gaps.toSorted((a, b) => a - b)[30] ?? 0)
+  assert.ok(Math.abs(fps - GAME_BOY_FPS) < 2, `${fps} frames a second`)
 })

@@ -9,17 +9,23 @@ export const FOLLOW_SCREEN_VARIABLE = 'RETROARCH_FOLLOW_SCREEN'
 /**
  * By core, the systems of its cartridges. A test counts frames for each core (retroarch-run-ahead.test.ts). Games on
  * discs and disks are missing, because cores write their saves themselves, also during a frame that is taken back.
+ * Genesis Plus GX is missing, because its states omit a cartridge's EEPROM chip, which a repeated frame would confuse.
  */
 const SYSTEMS_OF_CORE = new Map<string, readonly string[]>([
   ['gambatte', ['Nintendo - Game Boy', 'Nintendo - Game Boy Color']],
   ['nestopia', ['Nintendo - Nintendo Entertainment System']],
   ['snes9x', ['Nintendo - Super Nintendo Entertainment System']],
-  ['genesis_plus_gx', ['Sega - Mega Drive - Genesis', 'Sega - Master System - Mark III', 'Sega - Game Gear']],
 ])
 
-/** @param core such as `gambatte` */
-export function canRunAhead(core: string): boolean {
-  return SYSTEMS_OF_CORE.has(core)
+/** A Famicom disk often lies among the cartridges of the NES. */
+const DISK = /\.fds$/i
+
+/**
+ * @param core such as `gambatte`
+ * @param rom its path
+ */
+export function canRunAhead(core: string, rom: string): boolean {
+  return SYSTEMS_OF_CORE.has(core) && !DISK.test(rom)
 }
 
 /**

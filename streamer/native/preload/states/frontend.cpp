@@ -9,6 +9,7 @@ constexpr unsigned kSetDiskControl = 13;
 constexpr unsigned kSetAvInfo = 32;
 constexpr unsigned kSetGeometry = 37;
 constexpr unsigned kGetAudioVideoEnable = 47U | 0x10000U;
+constexpr int kVideo = 1;
 constexpr int kVideoAudioAndFastStates = 7;
 constexpr unsigned kSetExtendedDiskControl = 58;
 constexpr unsigned kGetFastForwarding = 49U | 0x10000U;
@@ -68,6 +69,11 @@ Drive readDrive() {
   if (disks.isEjected == nullptr || disks.index == nullptr || disks.count == nullptr)
     return {};
   return {disks.index(), disks.count(), disks.isEjected()};
+}
+
+bool isFrameHidden() {
+  int wanted = kVideo;
+  return retroArch != nullptr && retroArch(kGetAudioVideoEnable, &wanted) && (wanted & kVideo) == 0;
 }
 
 bool isFastForward() {

@@ -19,6 +19,8 @@ struct Drive {
 };
 
 Drive readDrive();
+/// Whether RetroArch is going to hide the frame that it has asked for, as its own run-ahead and netplay do.
+bool isFrameHidden();
 bool isFastForward();
 void setFastForward(bool isOn);
 

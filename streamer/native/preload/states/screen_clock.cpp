@@ -26,6 +26,12 @@ int32_t reportedLaterNs = 0;
 
 int64_t dueNs = 0;
 int64_t shiftNs = 0;
+/// A RetroArch that runs several frames for each one that it shows has to keep the pace itself.
+bool hasHiddenFrames = false;
+
+int64_t within(int64_t value, int64_t largest) {
+  return value > largest ? largest : (value < -largest ? -largest : value);
+}
 
 double distance(double a, double b) {
   return a > b ? a - b : b - a;
@@ -60,7 +66,8 @@ void reportScreen(int32_t refreshNs, int32_t laterNs) {
 
 void waitForFrame() {
   const AvInfo& own = coreAvInfo();
-  const int64_t periodNs = periodOnScreen(own.fps);
+  hasHiddenFrames = hasHiddenFrames || isFrameHidden();
+  const int64_t periodNs = hasHiddenFrames ? 0 : periodOnScreen(own.fps);
   if (periodNs == 0) {
     if (retroArchAvInfo().fps != own.fps)
       overrideTiming(own.fps, own.sampleRate);
@@ -70,9 +77,8 @@ void waitForFrame() {
   if (isFastForward())
     return;
   if (const int32_t laterNs = __atomic_exchange_n(&reportedLaterNs, 0, __ATOMIC_RELAXED); laterNs != 0)
-    shiftNs = laterNs;
-  const int64_t largestNs = periodNs / kStepsPerPeriod;
-  const int64_t stepNs = shiftNs > largestNs ? largestNs : (shiftNs < -largestNs ? -largestNs : shiftNs);
+    shiftNs = within(laterNs, periodNs);
+  const int64_t stepNs = within(shiftNs, periodNs / kStepsPerPeriod);
   shiftNs -= stepNs;
   dueNs += periodNs + stepNs;
   // After a pause the game does not race to catch up, and its frames keep their phase.

@@ -120,4 +120,6 @@ test('a room does without GLX only if neither the player nor any core in the men
   assert.ok(!needsNone({}, 'without_an_info_file'))
   assert.ok(!needsNone({ video_driver: 'glcore' }, 'nestopia'))
   assert.ok(!needsNone({}, 'nestopia', { SDL_RENDER_DRIVER: 'opengl' }))
+  const { env } = aHome(t)
+  assert.ok(!needsNoOpenGl(env, ['retroarch', '-L', '/games/cores/without_an_info_file_libretro.so', '/a.gb']))
 })

@@ -44,7 +44,7 @@ export interface LauncherOptions {
     | 'pauseWithoutPlayers'
     | 'workingDirectory'
   > &
-    Partial<Pick<StreamSettings, 'seats' | 'onExit'>>
+    Partial<Pick<StreamSettings, 'seats' | 'onExit' | 'audioCaptureMethod'>>
   /** Environment of the game, without desktop and sound. */
   gameEnv: Variables
   /** Environment of the bus. */
@@ -145,7 +145,8 @@ async function retroArchLaunch(
   const hasCheckpoints = hasStates === true && 'LD_PRELOAD' in gamepadEnv && hasStatesLibrary()
   if (hasStates && !hasCheckpoints)
     warn(`a crash may lose progress: ${STATES_LIBRARY} is not built, or cannot be loaded`)
-  const timing = await orWarn(warn, 'the game has no run-ahead', () => timingEnv(env, command))
+  const playsByAlsa = settings.audioCaptureMethod === 'alsa'
+  const timing = await orWarn(warn, 'the game has no run-ahead', () => timingEnv(env, command, playsByAlsa))
   const beforeStart = (): GameResume | undefined => {
     const resume = dropStaleStates(env, warn, romOfCommand(sorted, cwd))
     if (!isRomChanged) return resume

@@ -74,7 +74,7 @@ static bool onEnvironment(unsigned command, void* data) {
   if (command == 32)
     sampleRate = ((double*)data)[4];
   // GET_AUDIO_VIDEO_ENABLE: RetroArch's null drivers would tell the core to leave out picture and sound.
-  if (command == (47 | 0x10000) && data != NULL)
+  if (command == (47 | 0x10000) && data != NULL && getenv("SDL_VIDEODRIVER") == NULL)
     return *(int*)data = 3, true;
   return environment(command, data);
 }

@@ -72,8 +72,8 @@ export function fourPlayersNesRom(): Buffer {
   return Buffer.concat([assemble('4e45531a 01 01 00 00 0000000000000000'), program, tiles])
 }
 
-/** The contents of a `.gen` file, for a Team Player in port 1. Its figures move only to the right, with `lags` a frame later. */
-export function fourPlayersMegaDriveRom({ lags = false }: { lags?: boolean } = {}): Buffer {
+/** The contents of a `.gen` file, for a Team Player in port 1. Its figures move only to the right. */
+export function fourPlayersMegaDriveRom(): Buffer {
   const hex = (word: number): string => word.toString(16).padStart(4, '0')
   const control = (...words: number[]): string => words.map((word) => `33fc ${hex(word)} 00c00004`).join('')
   const data = (...words: number[]): string => words.map((word) => `33fc ${hex(word)} 00c00000`).join('')
@@ -97,7 +97,8 @@ export function fourPlayersMegaDriveRom({ lags = false }: { lags?: boolean } = {
   ]
   const frame = assemble(
     '3e39 00c00004 0807 0003 66f4 3e39 00c00004 0807 0003 67f4', // wait for the vertical blank
-    ...(lags ? [...draw, ...move] : [...move, ...draw]),
+    ...move,
+    ...draw,
     `4ef9 0000 ${hex(0x200 + start.length)}`,
   )
   const rom = Buffer.alloc(128 * 1024)

@@ -19,8 +19,8 @@ function aHome(t: TestContext, settings: Record<string, string> = {}, override =
   return { HOME }
 }
 
-function runsAhead(env: Record<string, string>, core = 'gambatte'): boolean {
-  return 'NESTRI_RUN_AHEAD' in timingEnv({ RETROARCH_RUN_AHEAD: '1', ...env }, ['retroarch', '-L', core, '/a.gb'])
+function runsAhead(env: Record<string, string>, core = 'gambatte', rom = '/a.gb'): boolean {
+  return 'NESTRI_RUN_AHEAD' in timingEnv({ RETROARCH_RUN_AHEAD: '1', ...env }, ['retroarch', '-L', core, rom])
 }
 
 test('run-ahead needs the variable and a core that gains by it', (t) => {
@@ -28,6 +28,12 @@ test('run-ahead needs the variable and a core that gains by it', (t) => {
   assert.ok(runsAhead(aHome(t), '/games/cores/snes9x_libretro.so'))
   assert.ok(!runsAhead(aHome(t), 'bsnes_mercury_performance'))
   assert.ok(!runsAhead({ ...aHome(t), RETROARCH_RUN_AHEAD: '0' }))
+})
+
+test('a game whose save a repeated frame could damage gets no run-ahead', (t) => {
+  assert.ok(runsAhead(aHome(t), 'nestopia', '/a.nes'))
+  assert.ok(!runsAhead(aHome(t), 'nestopia', '/a.FDS'))
+  assert.ok(!runsAhead(aHome(t), 'genesis_plus_gx', '/a.gen'))
 })
 
 test("a player's own setting for run-ahead wins, also in an override", (t) => {
@@ -39,6 +45,7 @@ test("a player's own setting for run-ahead wins, also in an override", (t) => {
 test("a room's own sound buffer stays", (t) => {
   assert.deepEqual(timingEnv(aHome(t), ['retroarch']), { PULSE_LATENCY_MSEC: '40' })
   assert.deepEqual(timingEnv({ ...aHome(t), PULSE_LATENCY_MSEC: '20' }, ['retroarch']), {})
+  assert.deepEqual(timingEnv(aHome(t), ['retroarch'], true), {})
 })
 
 test("a game follows the screen only on RetroArch's own timer, and unless the host has switched that off", (t) => {

@@ -21,12 +21,14 @@ const SOUND_BUFFER = { PULSE_LATENCY_MSEC: '40' }
 /**
  * The variables that a RetroArch with the states library gets.
  * @param env of the game, without desktop and sound
+ * @param playsByAlsa such a room's programs are silent with a small sound buffer
  * @throws {Error} if the settings cannot be read
  */
-export function timingEnv(env: Variables, command: readonly string[]): Variables {
-  const isWanted = env[RUN_AHEAD_VARIABLE] === '1' && canRunAhead(readCommand(command).core)
+export function timingEnv(env: Variables, command: readonly string[], playsByAlsa = false): Variables {
+  const { core, romIndex = -1 } = readCommand(command)
+  const isWanted = env[RUN_AHEAD_VARIABLE] === '1' && canRunAhead(core, command[romIndex] ?? '')
   return {
-    ...(!('PULSE_LATENCY_MSEC' in env) && SOUND_BUFFER),
+    ...(!playsByAlsa && !('PULSE_LATENCY_MSEC' in env) && SOUND_BUFFER),
     ...(isWanted && !hasOwnRunAhead(new RetroArchConfig(env)) && { NESTRI_RUN_AHEAD: '1' }),
   }
 }

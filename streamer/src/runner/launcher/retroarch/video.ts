@@ -84,7 +84,9 @@ export function fitRetroArch(env: Variables, command: readonly string[]): void {
 export function needsNoOpenGl(env: Variables, command: readonly string[]): boolean {
   try {
     const config = new RetroArchConfig(env)
-    const cores = installedCores(config)
+    const installed = installedCores(config)
+    // The command may name a core from another folder.
+    const cores = installed && [...installed, readCommand(command).core].filter((core) => core !== '')
     return (
       basename(command[0] ?? '') === 'retroarch' &&
       usesSoftwareRenderer({ SDL_FRAMEBUFFER_ACCELERATION: '0', ...env }) &&
