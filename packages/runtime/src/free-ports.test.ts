@@ -41,3 +41,12 @@ test('two processes that start at the same port get different ones, before eithe
   }
   assert.equal(new Set(ports).size, 240)
 })
+
+test('fetch accepts the lowest ports that are given', async (t) => {
+  t.mock.method(Math, 'random', () => 0)
+  const copy = 'lowest'
+  const lowest = (await import(`./free-ports.ts?${copy}`)) as { freePorts: typeof freePorts }
+  const first = await lowest.freePorts(100)
+  for (let port = first; port < first + 100; port++)
+    await assert.rejects(fetch(`http://127.0.0.1:${port}`), ({ cause }: Error) => /ECONNREFUSED/.test(String(cause)))
+})

@@ -7,9 +7,12 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { tryLock } from './process/lock.ts'
 
-/** Below the node ports of Kubernetes and the kernel's `ip_local_port_range`. */
-const FIRST = 10_000
-const COUNT = 20_000
+/**
+ * Below the node ports of Kubernetes and the kernel's `ip_local_port_range`, and above 10080, which is the highest port
+ * that browsers and `fetch` refuse.
+ */
+const FIRST = 10_100
+const COUNT = 19_900
 const PORTS_PER_LOCK = 20
 
 /** Where this process looks next. It does not look twice at a port. */
