@@ -45,7 +45,7 @@ ${groups
 `
 
 function wrong(problem) {
-  process.stderr.write(`${problem}\n\n${USAGE}`)
+  process.stderr.write(`${problem}\nnpm run verify:long -- --help lists the options and parts.\n`)
   return process.exit(64)
 }
 
@@ -68,8 +68,17 @@ function status(commit) {
     const state = then === commit ? last : ['to do', last].filter(Boolean).join('; last ')
     return `  ${name.padEnd(29)}${(minutes > 0 ? `${minutes} min` : '').padStart(7)}  ${state}\n`
   }
-  const rows = [...extended(), ...parts].map((part) => line(part.name, [part]))
-  return [line('release', partsOfLevel('release')), ...new Set(rows)].join('')
+  const rotating = extended()
+  const others = parts.filter((part) => !rotating.some(({ name }) => name === part.name))
+  const lines = (some) => some.map((part) => line(part.name, [part]))
+  return [
+    'The level release, which passes only as a whole:\n',
+    line('release', partsOfLevel('release')),
+    '\nThe level extended. A part gets its time when it first runs:\n',
+    ...lines(rotating),
+    '\nParts with tests of the level release, as --only runs them:\n',
+    ...lines(others),
+  ].join('')
 }
 
 /** A part that also has tests of the level release gets another name, so that its pass does not stand for those. */
