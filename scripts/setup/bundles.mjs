@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // @ts-check
-// Joins the modules of the runner, and those of the encoder process, into one file each. Both start with every session,
-// and Node takes twice as long to load their hundreds of modules one by one.
+// Joins the modules of the runner, the encoder process and the helper for Wine into one file each. They start with a
+// session, and Node takes twice as long to load their hundreds of modules one by one.
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
@@ -14,7 +14,7 @@ import { node24, root } from './paths.mjs'
 const SOURCES = join(root, 'streamer', 'src')
 /** Where `ownProgram` of packages/runtime looks for a clone's bundles. */
 const BUNDLES = join(root, 'streamer', 'build')
-const PROGRAMS = ['runner/main', 'encoder/main']
+const PROGRAMS = ['runner/main', 'encoder/main', 'runner/windows/main']
 const BUNDLE_WITHIN_MS = 5 * 60_000
 /** Loaded on demand, and never by the start of a room. */
 const EXTERNAL = [/^tar\//, '@nestri/cli']
