@@ -21,6 +21,7 @@ import {
   sees,
   showsGame,
   signIn,
+  startWithinRateLimit,
   tap,
   until,
 } from '../support/library/pages.ts'
@@ -42,7 +43,7 @@ function addReleasedExamples(home: string): void {
 
 async function start({ page, choose }: Controller, title: string): Promise<void> {
   await choose(new RegExp(`^${title}`))
-  await choose('Play')
+  await startWithinRateLimit(page, async () => await choose('Play'))
   await drawsGame(page)
 }
 

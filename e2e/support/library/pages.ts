@@ -11,6 +11,7 @@ import { plugInGamepad, pressGamepad } from '../gamepad.ts'
 import { accessibilityProblems } from './accessibility.ts'
 
 export const PAD = { a: 0, b: 1, up: 12, down: 13, left: 14, right: 15, menu: [4, 5, 8, 9] } as const
+const TOO_MANY_REQUESTS = 429
 const SCREENS = {
   desktop: { width: 1440, height: 900 },
   phone: { width: 375, height: 740 },
@@ -88,6 +89,15 @@ export async function newFriend(host: Page, name: string, options?: BrowserConte
 
 export async function pressPlay(page: Page, title: string | RegExp = 'Doom'): Promise<void> {
   await click(page, title, 'Play')
+}
+
+/** Repeats `press` while the portal refuses it. On a fast machine, a journey reaches a person's limit of starts per minute. */
+export async function startWithinRateLimit(page: Page, press: () => Promise<void>): Promise<void> {
+  const isAccepted = async (): Promise<boolean> => {
+    const [answer] = await Promise.all([page.waitForResponse(/portal\/play$/), press()])
+    return answer.status() !== TOO_MANY_REQUESTS
+  }
+  await waitFor(isAccepted, { what: 'the start of the game', deadlineMs: 90_000, everyMs: 5_000 })
 }
 
 /** Waits for the game, and five more frames. */

@@ -4,19 +4,28 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
-import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { inboundStats } from '../browser.ts'
 import { difference, look } from '../game-picture.ts'
 import { openMachineSite } from '../library/machine.ts'
 import type { MachineSite } from '../library/machine.ts'
-import { click, command, control, drawsGame, sees, showsGame, signIn, until, urlOf } from '../library/pages.ts'
+import {
+  click,
+  command,
+  control,
+  drawsGame,
+  sees,
+  showsGame,
+  signIn,
+  startWithinRateLimit,
+  until,
+  urlOf,
+} from '../library/pages.ts'
 import type { Site } from '../library/site.ts'
 import { buildProbe, putGame, putLayouts } from './games.ts'
 import { holdUntilShown, probeShows } from './screen.ts'
 import type { Debian13 } from './system.ts'
 
-const TOO_MANY_REQUESTS = 429
 /** Two Windows games and two pages must share two cores. */
 export const SMALL_VIDEO: typeof DEFAULT_VIDEO_RULES.usual = {
   ...DEFAULT_VIDEO_RULES.usual,
@@ -65,17 +74,11 @@ export async function openPcLibrary(
   return { site, host, pc: join(site.home, 'games/pc'), [Symbol.asyncDispose]: async () => await opened.disposeAsync() }
 }
 
-/** Presses Play. On a fast machine a journey reaches the portal's limit of starts per minute, and then waits for it. */
+/** Opens the library and presses Play. */
 export async function start(page: Page, title: string): Promise<void> {
-  const isAccepted = async (): Promise<boolean> => {
-    await page.goto(urlOf(page))
-    const [answer] = await Promise.all([
-      page.waitForResponse(/portal\/play$/),
-      click(page, new RegExp(`^${title}`), 'Play'),
-    ])
-    return answer.status() !== TOO_MANY_REQUESTS
-  }
-  await waitFor(isAccepted, { what: `the start of ${title}`, deadlineMs: 90_000, everyMs: 5_000 })
+  await page.goto(urlOf(page))
+  await click(page, new RegExp(`^${title}`))
+  await startWithinRateLimit(page, async () => await click(page, 'Play'))
 }
 
 /** Ends these people's sessions, and waits until no game runs. */
