@@ -166,6 +166,14 @@ function clickHits(streams: readonly Stream[], { at, hits }: Scene['click'], lin
   return false
 }
 
+/** The first key frame is lost if it arrives before the receiver has finished its handshake. A relay also asks again. */
+async function awaitKeyFrame(stream: Stream): Promise<void> {
+  const clip = stream.receiver.first
+  await until([stream], 'a frame', () => clip.frames > 0)
+  if (!clip.hasKeyFrame) stream.session.requestKeyFrame('request')
+  await until([stream], 'a key frame', () => clip.hasKeyFrame)
+}
+
 async function printVideo(streams: readonly Stream[], { name, second, click }: Scene): Promise<void> {
   const renditions = second === undefined ? (['first'] as const) : (['first', 'second'] as const)
   const clips = streams.flatMap(({ path, receiver }) =>
@@ -200,6 +208,7 @@ async function record({ env, screen }: Desktop, streams: readonly Stream[], scen
   stack.defer(async () => void (await window.stop({ graceMs: 200 })))
   await until(streams, `the window of ${name}`, () => lines.length > 0 && streams.every((one) => captures(one, shown)))
   await until(streams, `a click on target in ${name}`, () => clickHits(streams, scene.click, lines))
+  for (const one of streams) await awaitKeyFrame(one)
   await printVideo(streams, scene)
 }
 

@@ -13,6 +13,8 @@ const START_CODE = Buffer.from([0, 0, 0, 1])
 /** The RTP stream of one SSRC. Packets must arrive whole and in order, as they do on loopback. */
 class Clip {
   frames = 0
+  /** False until parameter sets have arrived, without which `bytes` cannot be decoded. */
+  hasKeyFrame = false
   /** The byte stream from the last parameter sets to the last whole frame. */
   bytes: Buffer = Buffer.alloc(0)
   #frame: Uint8Array[] = []
@@ -33,6 +35,7 @@ class Clip {
     if (!endsFrame) return
     this.bytes = Buffer.concat([...(this.#beginsAnew ? [] : [this.bytes]), ...this.#frame])
     this.frames += 1
+    this.hasKeyFrame ||= this.#beginsAnew
     this.#frame = []
     this.#beginsAnew = false
   }
