@@ -7,6 +7,7 @@ import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { fitGameVideo } from './game-video.ts'
 import { RetroArchConfig } from './retroarch/config-file.ts'
+import { systemCoreInfo } from './retroarch/core-info.ts'
 import { hasOwnLook, needsNoOpenGl } from './retroarch/video.ts'
 
 const ON_CPU = { SDL_FRAMEBUFFER_ACCELERATION: '0' }
@@ -110,6 +111,7 @@ test("Doom loses its border, unless the view's size is the player's own", (t) =>
 })
 
 test('a room does without GLX only if neither the player nor any core in the menu can need OpenGL', (t) => {
+  if (systemCoreInfo('nestopia', 'corename').length === 0) return t.skip('needs libretro-core-info')
   const needsNone = (settings: Record<string, string>, core: string, env = {}) => {
     const home = aHome(t, { libretro_directory: '~/cores', ...settings })
     home.put(`cores/${core}_libretro.so`, '')
