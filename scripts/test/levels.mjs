@@ -19,7 +19,7 @@ export const LEVELS = ['ci', 'release', 'extended']
  */
 export const BUDGETS = {
   ci: { total: 45, outsideRows: 8 },
-  release: { total: 130, outsideRows: 10 },
+  release: { total: 130, outsideRows: 5 },
   extended: { total: 40, outsideRows: 0 },
 }
 
@@ -108,10 +108,14 @@ export function ciMinutes(rows) {
 }
 
 /**
- * How long the measured rows of these parts take.
+ * How long the measured rows of these parts take. Only `npm run e2e` runs shared rows side by side.
  * @param {readonly Part[]} some
  */
 export function longMinutes(some) {
-  const rows = some.flatMap(filesOf).flatMap((file) => rowOf(file) ?? [])
-  return rows.reduce((sum, row) => sum + (longSeconds(row) ?? 0), 0) / 60
+  const seconds = some.flatMap((part) =>
+    filesOf(part)
+      .flatMap((file) => rowOf(file) ?? [])
+      .map((row) => (longSeconds(row) ?? 0) / (part.name === SHARED_CLUSTER && !row.needsIdle ? 2 : 1)),
+  )
+  return seconds.reduce((sum, one) => sum + one, 0) / 60
 }

@@ -2,7 +2,7 @@
 // @ts-check
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BUDGETS, ciMinutes, filesOf, longMinutes, partsOfLevel } from './levels.mjs'
+import { BUDGETS, ciMinutes, filesOf, longMinutes, longSeconds, partsOfLevel } from './levels.mjs'
 import { parts } from './long-parts.mjs'
 import { runsInRelease, SLOW } from './slow.mjs'
 import { ROWS } from './table.mjs'
@@ -22,6 +22,12 @@ test('CI is within its budget', () => {
 })
 
 test('the level release is within its budget', () => {
+  const files = release.flatMap(filesOf)
+  assert.deepEqual(
+    ROWS.filter((row) => files.includes(row.file) && longSeconds(row) === undefined).map(({ file }) => file),
+    [],
+    'these have no time: run their part, and then npm test -- --record-times',
+  )
   const minutes = longMinutes(release) + BUDGETS.release.outsideRows
   assert.ok(minutes <= BUDGETS.release.total, `${minutes.toFixed(1)} minutes: ${REMEDY}`)
 })
