@@ -99,7 +99,13 @@ describe('a relay that is asked by WHIP', () => {
     const peer = newPeer()
     const { sdp } = await makeOffer(peer, 'SendOnly')
     const body = sdp.replaceAll(/(?<=a=fingerprint:sha-256 )\S+/g, (own) => own.replaceAll(/\w/g, '0'))
-    peer.setRemoteDescription((await post('other-certificate', { body })).text, 'answer')
+    const answer = (await post('other-certificate', { body })).text
+    // The handshake can fail before libdatachannel has added a second candidate, and adding that one then throws.
+    const udp = /^a=candidate:\S+ \d+ udp .*\r\n/im.exec(answer)?.[0] ?? assert.fail(answer)
+    peer.setRemoteDescription(
+      answer.replaceAll(/^a=candidate:.*\r\n/gm, (line) => (line === udp ? line : '')),
+      'answer',
+    )
     const isLost = async (): Promise<boolean> => (await relay.room('other-certificate'))?.code === 'runner-lost'
     await waitFor(isLost, { what: 'the end of the room', deadlineMs: 20_000, everyMs: 100 })
     assert.match((await relay.room('other-certificate'))?.reason ?? '', /encryption \(DTLS\) failed/)
