@@ -3,9 +3,9 @@
 // Tests read from decoded video which block an input moves.
 
 import { waitFor } from '@nestri/runtime'
+import { nesRom } from '@nestri/testing/roms'
 import type { Page } from 'playwright-core'
 import { inboundStats } from '../browser.ts'
-import { assemble } from '../game-roms.ts'
 
 /** The cartridges of four-players.ts also have the last two. */
 export type Block = 'red' | 'green' | 'blue' | 'magenta'
@@ -21,28 +21,20 @@ const TWO_BLOCKS: readonly Block[] = ['red', 'green']
 
 /** The contents of a `.nes` file. Without a battery save, a reset puts both blocks back at their start. */
 export function twoBlocksRom(): Buffer {
-  const colour = (entry: string, value: string): string => `a93f 8d0620 a9${entry} 8d0620 a9${value} 8d0720`
-  const program = Buffer.alloc(16_384)
-  assemble(
-    '78 a2ff 9a 2c0220 10fb 2c0220 10fb', // wait for the video chip
-    colour('00', '0f'),
-    colour('11', '16'),
-    colour('15', '2a'),
-    'a200 a9ff 9d0002 e8 d0fa', // hide all sprites
-    'a95a 8d0003 a9a0 8d0103 a950 8d0203 a990 8d0303', // start in different rows, so that neither hides the other
-    'a902 8d0102 8d0502 a900 8d0202 a901 8d0602', // tiles and palettes
-    'a9a0 8d0020 a914 8d0120 18 90fe', // switch on, and idle
-  ).copy(program)
-  assemble(
-    'a901 8d1640 a900 8d1640 a201', // each frame: latch the controllers
-    'a008 bd1640 4a 2600 88 d0f7', // read one
-    '4600 9003 fe0003 4600 9003 de0003 4600 9003 fe0203 4600 9003 de0203', // right, left, down, up
-    'ca 10d6', // the other one
-    'ad0003 8d0302 ad0103 8d0702 ad0203 8d0002 ad0303 8d0402 a902 8d1440 40', // draw
-  ).copy(program, 0x100)
-  assemble('00c1 00c0 00c0').copy(program, 0x3ffa)
-  const tiles = Buffer.alloc(8_192).fill(0xff, 32, 40).fill(0xff, 48, 56)
-  return Buffer.concat([assemble('4e45531a 01 01 00 00 0000000000000000'), program, tiles])
+  return nesRom({
+    colours: ['16', '2a'],
+    setUp: [
+      'a95a 8d0003 a9a0 8d0103 a950 8d0203 a990 8d0303', // start in different rows, so that neither hides the other
+      'a902 8d0102 8d0502 a900 8d0202 a901 8d0602', // tiles and palettes
+    ],
+    eachFrame: [
+      'a901 8d1640 a900 8d1640 a201', // each frame: latch the controllers
+      'a008 bd1640 4a 2600 88 d0f7', // read one
+      '4600 9003 fe0003 4600 9003 de0003 4600 9003 fe0203 4600 9003 de0203', // right, left, down, up
+      'ca 10d6', // the other one
+      'ad0003 8d0302 ad0103 8d0702 ad0203 8d0002 ad0303 8d0402 a902 8d1440 40', // draw
+    ],
+  })
 }
 
 /** Runs in the page. One block may be missing, because it can stand at the very edge. */

@@ -3,6 +3,7 @@
 // their own colour by a pixel in each frame.
 
 import { assemble } from './machine-code.ts'
+import { nesRom } from './nes-rom.ts'
 
 /** For NES and SNES. Bytes 0 to 3 have the players' buttons, 0x10 to 0x13 their columns, and the next four their rows. */
 const PLACE_FIGURES = 'a940 8510 8511 8512 8513 a928 8514 a950 8515 a978 8516 a9a0 8517'
@@ -47,29 +48,17 @@ export function fourPlayersSnesRom(): Buffer {
 
 /** The contents of a `.nes` file, for a Four Score. */
 export function fourPlayersNesRom(): Buffer {
-  const colour = (entry: string, value: string): string => `a93f 8d0620 a9${entry} 8d0620 a9${value} 8d0720`
-  const program = Buffer.alloc(16_384)
-  assemble(
-    '78 a2ff 9a 2c0220 10fb 2c0220 10fb', // wait for the video chip
-    colour('00', '0f'),
-    colour('11', '16'),
-    colour('15', '2a'),
-    colour('19', '12'),
-    colour('1d', '24'),
-    'a200 a9ff 9d0002 e8 d0fa', // hide all sprites
-    PLACE_FIGURES,
-    'a9a0 8d0020 a914 8d0120 18 90fe', // switch on, and idle
-  ).copy(program)
-  assemble(
-    'a902 8d1440 a901 8d1640 a900 8d1640', // each frame: copy the sprites, and latch the controllers
-    'a008 ad1640 4a 2600 ad1740 4a 2601 88 d0f1', // read players 1 and 2
-    'a008 ad1640 4a 2602 ad1740 4a 2603 88 d0f1', // without a Four Score, all further bits are set, so nothing moves
-    MOVE_FIGURES,
-    'a203 8a 0a 0a a8 b514 990002 a902 990102 8a 990202 b510 990302 ca 10e6 40', // draw
-  ).copy(program, 0x100)
-  assemble('00c1 00c0 00c0').copy(program, 0x3ffa)
-  const tiles = Buffer.alloc(8_192).fill(0xff, 32, 40).fill(0xff, 48, 56)
-  return Buffer.concat([assemble('4e45531a 01 01 00 00 0000000000000000'), program, tiles])
+  return nesRom({
+    colours: ['16', '2a', '12', '24'],
+    setUp: [PLACE_FIGURES],
+    eachFrame: [
+      'a902 8d1440 a901 8d1640 a900 8d1640', // each frame: copy the sprites, and latch the controllers
+      'a008 ad1640 4a 2600 ad1740 4a 2601 88 d0f1', // read players 1 and 2
+      'a008 ad1640 4a 2602 ad1740 4a 2603 88 d0f1', // without a Four Score, all further bits are set, so nothing moves
+      MOVE_FIGURES,
+      'a203 8a 0a 0a a8 b514 990002 a902 990102 8a 990202 b510 990302 ca 10e6 40', // draw
+    ],
+  })
 }
 
 /** The contents of a `.gen` file, for a Team Player in port 1. Its figures move only to the right. */
