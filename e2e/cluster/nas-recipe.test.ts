@@ -241,11 +241,14 @@ step('a home that the host deletes leaves no file in its retained volume', async
   const isNamed = async () => /volumes +deleted homes have left empty volumes/.test(await shell(commands.at(-1)))
   await until('the empty volume in the status', isNamed)
   assert.deepEqual(await readdir(folder), [])
+  // This page measures each home in a pod, and a backup counts such a home as in use.
+  await host.close()
 })
 
 step('one command restores the deleted namespace, and the friend plays again', async () => {
   await send(friend, 'end', {})
-  await until('the end of the game', async () => !(await field('pods', '.items[*].metadata.name')).includes('-runner'))
+  const usesHome = /-runner|saved-games-/
+  await until('unused homes', async () => !usesHome.test(await field('pods', '.items[*].metadata.name')))
   await shell(`node scripts/nestri.mjs backup ${clone}/all.tar.gz -n nestri`)
   await shell('kubectl delete namespace nestri')
   await shell(`node scripts/nestri.mjs restore ${clone}/all.tar.gz -n nestri`)
