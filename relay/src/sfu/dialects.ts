@@ -47,11 +47,16 @@ const MAX_DIALECTS = 4
 
 export class DialectRouters {
   readonly #home: () => Promise<Router>
+  readonly #onError: (error: unknown) => void
   readonly #entries = new Map<string, Entry>()
 
-  /** @param home the router that the room's producers are on */
-  constructor(home: () => Promise<Router>) {
+  /**
+   * @param home the router that the room's producers are on
+   * @param onError is called if a pipe cannot be resumed
+   */
+  constructor(home: () => Promise<Router>, onError: (error: unknown) => void) {
     this.#home = home
+    this.#onError = onError
   }
 
   /** A place for a viewer who speaks `dialect`, for what `source` sends; undefined where there are too many dialects. */
@@ -69,8 +74,11 @@ export class DialectRouters {
       bring: async (producer) =>
         dialect[producer.kind] === undefined ? undefined : await this.#bring(producer, entry, dialect),
       listen: () => {
-        // It fails only for a pipe that has closed.
-        for (const consumer of entry.paused.splice(0)) consumer.resume().catch(() => undefined)
+        for (const consumer of entry.paused.splice(0)) {
+          consumer.resume().catch((error: unknown) => {
+            if (!consumer.closed) this.#onError(error)
+          })
+        }
         // These pipes go with the last viewer who needs them.
         return () => undefined
       },

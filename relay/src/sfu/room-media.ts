@@ -37,7 +37,7 @@ export class RoomMedia implements Disposable {
   readonly #workerPipes: WorkerPipes
   readonly #viewers = new Set<ViewerMedia>()
   readonly #onReceiver = new Set<() => void>()
-  readonly #dialects: DialectRouters = new DialectRouters(() => this.router(this.home))
+  readonly #dialects: DialectRouters
   #source: MediaSource | undefined
   /** The newest connection that a runner was promised. */
   #expected: Ingest | undefined
@@ -47,13 +47,11 @@ export class RoomMedia implements Disposable {
     this.workers = workers
     this.log = log
     this.home = workers.leastLoaded()
-    this.#workerPipes = new WorkerPipes({
-      home: this.home,
-      router: async (slot) => await this.router(slot),
-      onError: (error) => {
-        if (!this.#closed) this.log.warn({ err: error }, 'pipe between workers could not be paused or resumed')
-      },
-    })
+    const onError = (error: unknown): void => {
+      if (!this.#closed) this.log.warn({ err: error }, 'pipe between workers could not be paused or resumed')
+    }
+    this.#workerPipes = new WorkerPipes({ home: this.home, router: async (slot) => await this.router(slot), onError })
+    this.#dialects = new DialectRouters(() => this.router(this.home), onError)
   }
 
   /** What the room shows at the moment, or undefined. */
