@@ -13,7 +13,6 @@
 namespace nestri::states {
 namespace {
 
-constexpr int64_t kSecondNs = 1'000'000'000;
 constexpr const char* kWritten = "written";
 /// The states that changes have left, the newest first (`leftSuffix` of runner/emulator/state-files.ts). Five stay. The
 /// sixth place holds the oldest one during a change, which may be the return to it.

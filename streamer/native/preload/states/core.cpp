@@ -15,7 +15,6 @@
 namespace nestri::states {
 namespace {
 
-constexpr int64_t kSecondNs = 1'000'000'000;
 constexpr time_t kJobWaitSeconds = 2;
 /// A skipped frame gives RetroArch neither video nor sound to wait for.
 constexpr timespec kSkippedFrame = {0, 15'000'000};

@@ -36,6 +36,8 @@ bool isInJob();
 /// Makes the core skip its frames, while RetroArch runs on.
 void setPaused(bool isPaused);
 
+constexpr int64_t kSecondNs = 1'000'000'000;
+
 /// CLOCK_MONOTONIC.
 int64_t nowNs();
 

@@ -11,7 +11,6 @@
 namespace nestri::states {
 namespace {
 
-constexpr double kSecondNs = 1e9;
 /// The game's speed is judged by so many frames.
 constexpr int kJudgedFrames = 120;
 /// Following a screen may slow the game by 1 %.
@@ -58,7 +57,7 @@ bool keepsSpeed() {
     speed.sinceNs = atNs;
     speed.frames = 0;
   } else if (++speed.frames == kJudgedFrames) {
-    const double fps = kJudgedFrames * kSecondNs / static_cast<double>(atNs - speed.sinceNs);
+    const double fps = static_cast<double>(kJudgedFrames * kSecondNs) / static_cast<double>(atNs - speed.sinceNs);
     if (fps < kLowestSpeed * coreAvInfo().fps)
       speed.stretchesOff = kStretchesOff;
     else if (speed.stretchesOff > 0)

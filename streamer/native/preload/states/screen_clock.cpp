@@ -10,7 +10,6 @@
 namespace nestri::states {
 namespace {
 
-constexpr int64_t kSecondNs = 1'000'000'000;
 /// The most that the game's speed, and with it the pitch of its sound, may change.
 constexpr double kLargestChange = 0.01;
 /// RetroArch's rate control absorbs this much. A larger change reopens the sound, which leaves a short gap.
