@@ -245,7 +245,9 @@ const OPUS_FRAME_MS = 10
 /** The highest bitrate that opusenc accepts. */
 const OPUS_MAX_KBPS = 650
 /** Sound that the capture can hold while its thread waits for the CPU. It adds no delay. */
-const CAPTURE_BUFFER_MS = 80
+const CAPTURE_BUFFER_MS = 140
+/** From 7 on, Opus analyses the sound's tonality. That is a large part of its CPU time, and matters only at low bitrates. */
+const OPUS_COMPLEXITY = 5
 /** Front left and right, centre, LFE, rear left and right. */
 const SURROUND_MASK = '(bitmask)0x3f'
 /** Any number will do: it only has to differ from the random SSRCs of the same connection. */
@@ -265,6 +267,7 @@ const DOWNMIX = [
 export function describeAudio(audio: AudioSettings): NativeAudio {
   const { server, device, channels, frameMs = OPUS_FRAME_MS } = audio
   const isSurround = channels === SURROUND_OPUS.channels
+  // There is no queue, because its thread would wake for each packet. Nothing behind the capture blocks.
   const capture = [
     [
       'pulsesrc client-name=nestri',
@@ -276,7 +279,6 @@ export function describeAudio(audio: AudioSettings): NativeAudio {
     'audioconvert',
     'audioresample',
     `audio/x-raw,format=S16LE,rate=${OPUS.clockRate},channels=${channels}${isSurround ? `,channel-mask=${SURROUND_MASK}` : ''}`,
-    'queue max-size-buffers=0 max-size-bytes=0 max-size-time=60000000 leaky=downstream',
   ]
   return {
     launch: [...capture, ...(isSurround ? surroundAndDownmix(audio) : []), opusText(audio, 'name=audiopay')].join(
@@ -318,7 +320,7 @@ function opusText(
   // Opus has no peak bitrate, but a largest packet.
   const packetBytes = Math.ceil((Math.min(maxBitrateKbps, OPUS_MAX_KBPS) * frameMs) / 8)
   return [
-    `opusenc audio-type=restricted-lowdelay frame-size=${frameMs} bitrate=${bitrateKbps * 1000}`,
+    `opusenc audio-type=restricted-lowdelay complexity=${OPUS_COMPLEXITY} frame-size=${frameMs} bitrate=${bitrateKbps * 1000}`,
     rateControl === 'cbr' ? 'bitrate-type=cbr' : `bitrate-type=vbr max-payload-size=${packetBytes}`,
     `! rtpopuspay ${payloaderProperty} pt=${OPUS.payloadType} mtu=${MTU_BYTES}`,
   ].join(' ')
