@@ -3,6 +3,6 @@
 
 export { openPcCluster } from './cluster.ts'
 export { buildProbe, putGame } from './games.ts'
-export { end, openPcLibrary, start } from './journeys.ts'
+export { end, openPcLibrary, type PcLibrary, start } from './journeys.ts'
 export { probeShows } from './screen.ts'
 export { NEEDS_ROOT, openDebian13 } from './system.ts'

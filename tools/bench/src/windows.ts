@@ -3,17 +3,21 @@
 
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { addLargeGameData } from '@nestri/e2e'
+import { addLargeGameData, setUpRelease } from '@nestri/e2e'
 import { newFriend, type Site, type Suite } from '@nestri/e2e/library'
 import * as pc from '@nestri/e2e/pc'
 import type { Page } from 'playwright-core'
 import { readOptions, wants } from './options.ts'
 import { type Row, valueRow } from './report.ts'
+import { launcherOf } from './sessions/games.ts'
+import { comparePairs, type Times } from './starts/pairs.ts'
+import { LAST_RELEASE, rootOf } from './support/checkout.ts'
 import { progress, runBench } from './support/run-bench.ts'
 import { withCluster } from './support/with-cluster.ts'
 
 const DEFAULTS = { starts: 3, seconds: 1, warmUpSeconds: 0 }
-const options = readOptions('windows', ['machine', 'cluster'], DEFAULTS, process.argv.slice(2))
+const RELEASE_PAIRS = 8
+const options = readOptions('windows', ['machine', 'release', 'cluster'], DEFAULTS, process.argv.slice(2))
 
 interface Library {
   site: Site
@@ -26,13 +30,19 @@ async function fill(folder: string): Promise<void> {
   addLargeGameData(join(folder, 'Large'))
 }
 
+/** The time from Play to the game's first frame, in ms. The session has ended afterwards. */
+async function playOnce(site: Site, page: Page, title: string): Promise<number> {
+  await pc.start(page, title)
+  const startMs = performance.now()
+  await pc.probeShows(page, { isDxvk: true }, 180_000)
+  const ms = performance.now() - startMs
+  await pc.end(site, page)
+  return ms
+}
+
 async function measure(where: string, { site, host, foldersOf }: Library): Promise<Row[]> {
   const play = async (page: Page, title: string, person: string): Promise<{ ms: number; mib: number }> => {
-    await pc.start(page, title)
-    const startMs = performance.now()
-    await pc.probeShows(page, { isDxvk: true }, 180_000)
-    const ms = performance.now() - startMs
-    await pc.end(site, page)
+    const ms = await playOnce(site, page, title)
     const total = execFileSync('du', ['-skc', ...(await foldersOf(person))], { encoding: 'utf8' })
     return { ms, mib: Number(/(\d+)\ttotal/.exec(total)?.[1]) / 1_024 }
   }
@@ -66,6 +76,26 @@ async function onMachine(): Promise<Row[]> {
   return await measure('machine', { ...library, foldersOf })
 }
 
+async function besideRelease(): Promise<Row[]> {
+  const releaseRoot = rootOf(setUpRelease(LAST_RELEASE, 'start'))
+  await using system = await pc.openDebian13(64)
+  await using ours = await pc.openPcLibrary(system, fill)
+  await using released = await pc.openPcLibrary(
+    { ...system, prefix: [...system.prefix, ...launcherOf(releaseRoot)] },
+    fill,
+  )
+  const turn = async ({ site, host }: pc.PcLibrary): Promise<Times> => ({
+    'play again': await playOnce(site, host, 'Tiny'),
+  })
+  return await comparePairs({
+    release: LAST_RELEASE,
+    pairs: options.quick ? 1 : RELEASE_PAIRS,
+    mostRatio: 0.7,
+    ours: async () => await turn(ours),
+    released: async () => await turn(released),
+  })
+}
+
 async function onCluster(suite: Suite): Promise<Row[]> {
   await using cluster = await pc.openPcCluster(suite, 2, fill)
   return await measure('cluster', { ...cluster, foldersOf: async (person) => [await cluster.homeOf(person)] })
@@ -77,6 +107,7 @@ await runBench('windows', options, async (save) => {
     return []
   }
   const rows = wants(options, 'machine') ? await onMachine() : []
+  if (wants(options, 'release')) rows.push(...(await besideRelease()))
   await save(rows)
   return wants(options, 'cluster') ? [...rows, ...(await withCluster(onCluster))] : rows
 })

@@ -1,27 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run bench:codecs`: how long a player's video pauses when the room changes its codec for another player.
 
-import { longestPauseMs, openBrowser, openPage, openRelay, openRunner, showsNewFrames, SMALL_WINDOW } from '@nestri/e2e'
+import {
+  longestPauseMs,
+  openBrowser,
+  openPage,
+  openRelay,
+  type RelayHost,
+  setUpRelease,
+  showsNewFrames,
+  SMALL_WINDOW,
+  X11_CLOCK,
+} from '@nestri/e2e'
 import { SIGNALING_VERSION } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { inviteClaims } from '@nestri/testing'
 import { readOptions } from '../options.ts'
-import { type Row, valueRow } from '../report.ts'
+import { comparePairs, type Times } from '../starts/pairs.ts'
+import { LAST_RELEASE, openRunnerOf } from '../support/checkout.ts'
 import { expectingRestarts } from '../support/restarts.ts'
-import { progress, runBench } from '../support/run-bench.ts'
+import { runBench } from '../support/run-bench.ts'
 
 const ROOM = 'codecs'
-const TARGET_MS = 1_500
+const MOST_RATIO = 0.6
 const DEADLINE_MS = 30_000
-/** In the order in which the room takes them. */
-const CODECS = ['vp8', 'h264'] as const
 
-const options = readOptions('codecs', [], { starts: 5, seconds: 1, warmUpSeconds: 0 }, process.argv.slice(2))
+const options = readOptions('codecs', [], { starts: 8, seconds: 1, warmUpSeconds: 0 }, process.argv.slice(2))
 
-/** The pause at each of CODECS. */
-async function measure(): Promise<number[]> {
-  await using relay = await openRelay()
-  await using _runner = await openRunner(relay, { room: ROOM, env: { FRAMERATE: '30' } })
+/** The pauses with the programs of `release`, or of this checkout. */
+async function measure(release?: RelayHost): Promise<Times> {
+  await using relay = await openRelay({}, undefined, release)
+  const settings = { FRAMERATE: '30', NESTRI_LAUNCH_CMD: `${X11_CLOCK} --fps 30` }
+  await using _runner = await openRunnerOf(release, relay, ROOM, settings)
   await using browser = await openBrowser()
   const page = await openPage(browser, await relay.link(ROOM, 'player'), SMALL_WINDOW)
   await showsNewFrames(page, 'video', DEADLINE_MS)
@@ -40,27 +50,19 @@ async function measure(): Promise<number[]> {
   await new Promise((resolve) => socket.addEventListener('open', resolve))
   const decoders = { formats: ['vp8'], hardware: [] }
   const hello = JSON.stringify({ type: 'hello', version: SIGNALING_VERSION, room: ROOM, token, decoders })
-  return await expectingRestarts(async () => [
-    await pauseAt(CODECS[0], () => socket.send(hello)),
-    await pauseAt(CODECS[1], () => socket.close(1000)),
-  ])
+  return await expectingRestarts(async () => ({
+    'pause at change to vp8': await pauseAt('vp8', () => socket.send(hello)),
+    'pause at change to h264': await pauseAt('h264', () => socket.close(1000)),
+  }))
 }
 
-function rowsOf(turns: readonly number[][]): Row[] {
-  return CODECS.map((codec, index) =>
-    valueRow(
-      { name: `pause at change to ${codec}`, unit: 'ms', target: { value: TARGET_MS } },
-      turns.flatMap((pauses) => pauses[index] ?? []),
-    ),
-  )
-}
-
-await runBench('codecs', options, async (save) => {
-  const turns: number[][] = []
-  for (let start = 1; start <= options.starts; start++) {
-    progress(`start ${start} of ${options.starts}`)
-    turns.push(await measure())
-    await save(rowsOf(turns))
-  }
-  return rowsOf(turns)
+await runBench('codecs', options, async () => {
+  const release = setUpRelease(LAST_RELEASE, 'start')
+  return await comparePairs({
+    release: LAST_RELEASE,
+    pairs: options.starts,
+    mostRatio: MOST_RATIO,
+    ours: async () => await measure(),
+    released: async () => await measure(release),
+  })
 })

@@ -2,7 +2,7 @@
 // `npm run bench:roms`: how soon a streamed ROM answers and what it costs, in turns with a release and with plain RetroArch.
 
 import { setTimeout as wait } from 'node:timers/promises'
-import { putFile, ROOT, scrollingLaggingRom, setUpRelease, SMALL_WINDOW } from '@nestri/e2e'
+import { putFile, scrollingLaggingRom, setUpRelease, SMALL_WINDOW } from '@nestri/e2e'
 import { command, type MachineSite, openMachineSite, pressPlay, showsGame, signIn, until } from '@nestri/e2e/library'
 import { RUN_AHEAD_VARIABLE } from '@nestri/protocol'
 import type { Page } from 'playwright-core'
@@ -10,10 +10,10 @@ import { readOptions } from '../options.ts'
 import { type Row, valueRow } from '../report.ts'
 import { measurePlayed } from '../sessions/cost.ts'
 import { launcherOf, ROM_FILE, shareRom } from '../sessions/games.ts'
+import { LAST_RELEASE as RELEASE, rootOf } from '../support/checkout.ts'
 import { progress, runBench } from '../support/run-bench.ts'
 import { measurePlain, measureStreamed } from './key-to-picture.ts'
 
-const RELEASE = 'ad896d05'
 /** The page needs a few reports to move the frames to its refresh. */
 const FOLLOW_MS = 3_000
 const UNITS = { key: 'ms', 'refresh-wait': 'ms', 'off-pace': '%', cpu: '% of a core', memory: 'MiB' } as const
@@ -24,6 +24,7 @@ const RATIOS = [
   ['key', 'ours', 'plain', 1],
   ['refresh-wait', 'ours', RELEASE, 0.5],
   ['cpu', 'ours', RELEASE, 0.6],
+  ['cpu', 'no-run-ahead', RELEASE, 0.6],
   ['memory', 'ours', RELEASE, 0.8],
 ] as const
 const MOST_OFF_PACE_PERCENT = 5
@@ -75,7 +76,7 @@ function rowsOf(turns: ReadonlyMap<string, readonly Turn[]>): Row[] {
 
 await runBench('roms', options, async () => {
   await using stack = new AsyncDisposableStack()
-  const releaseRoot = setUpRelease(RELEASE, 'start').command('', [ROOT])[1][0] ?? ROOT
+  const releaseRoot = rootOf(setUpRelease(RELEASE, 'start'))
   const sides = Object.entries({
     ours: await openSide(stack, []),
     'no-run-ahead': await openSide(stack, ['env', `${RUN_AHEAD_VARIABLE}=0`]),

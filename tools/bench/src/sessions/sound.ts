@@ -1,26 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sound rows of `bench:sessions`: how far a game's beep is behind its flash, on a clean and on a stalling connection.
 
-import { join } from 'node:path'
 import {
   inboundStats,
   type MediaProxies,
-  NODE,
   openBrowser,
   openMediaProxies,
   openRelay,
   openUdpProxyProcess,
-  ROOT,
-  roomIsLive,
-  runnerEnv,
+  type RelayHost,
   SMALL_WINDOW,
-  startProgram,
 } from '@nestri/e2e'
-import type { SoundServer } from '@nestri/protocol'
-import { pause, RUNNER_V8_FLAGS } from '@nestri/runtime'
+import { pause } from '@nestri/runtime'
 import type { JSHandle, Page } from 'playwright-core'
 import { type Row, valueRow } from '../report.ts'
 import { median } from '../stats.ts'
+import { openRunnerOf } from '../support/checkout.ts'
 import { buildNativePrograms, nativeProgram } from '../support/native-programs.ts'
 import { type Press, recordPresses } from './sound-probe.ts'
 
@@ -50,44 +45,26 @@ export const SOUND_TEXTS: Record<string, string> = {
   'sound-concealed': 'Samples that the browser had to make up.',
 }
 
-/** The medians of `runs`. Rows of another `release` end in its name and have no targets. */
-export function soundRows(runs: readonly SoundFigures[], release?: string): Row[] {
-  if (runs.length === 0) return []
+/** The medians of `runs`. */
+export function soundRows(runs: readonly SoundFigures[]): Row[] {
   return ROWS.map(({ name, unit, limit }) =>
     valueRow(
-      release === undefined ? { name, unit, target: { value: limit } } : { name: `${name} ${release}`, unit },
+      { name, unit, target: { value: limit } },
       runs.map((run) => run[name]),
     ),
   )
 }
 
-export interface SoundOptions {
-  /** The set-up checkout whose relay, page and runner are measured. */
-  root?: string
-  /** The runner takes the other server if this one is not installed. */
-  server?: SoundServer
-}
-
-/** One run of about a minute, with its own relay, runner and browser. */
-export async function measureSound({ root = ROOT, server = 'pulseaudio' }: SoundOptions = {}): Promise<SoundFigures> {
+/** One run of about a minute, with its own relay, runner and browser: those of `release`, or of this checkout. */
+export async function measureSound(release?: RelayHost): Promise<SoundFigures> {
   await buildNativePrograms()
-  await using relay = await openRelay({}, undefined, {
-    command: (node, args) => [node, args.map((arg) => arg.replace(ROOT, join(root, '/')))],
-  })
-  const env = {
-    NESTRI_CAPTURE: 'x11',
+  await using relay = await openRelay({}, undefined, release)
+  await using _runner = await openRunnerOf(release, relay, ROOM, {
     NESTRI_LAUNCH_CMD: nativeProgram('beep-game'),
     RESOLUTION: '320x240',
     FRAMERATE: '60',
-    AUDIO_CAPTURE_METHOD: server,
-  }
-  await using runner = startProgram({
-    name: 'streamer',
-    command: NODE,
-    args: [...RUNNER_V8_FLAGS, '--conditions=source', join(root, 'streamer/src/runner/main.ts')],
-    env: await runnerEnv(relay, { room: ROOM, env }),
+    AUDIO_CAPTURE_METHOD: 'pulseaudio',
   })
-  await roomIsLive(relay, ROOM, runner)
   await using proxies = await openMediaProxies(relay, ROOM, openUdpProxyProcess)
   await using browser = await openBrowser()
   const page = await proxies.openPage(browser, 'player')

@@ -9,13 +9,12 @@ import { openTestGpu } from '@nestri/gpu-drivers'
 import type { BenchOptions } from '../options.ts'
 import type { Row } from '../report.ts'
 import { launcherOf, ROM_FILE, shareRom } from '../sessions/games.ts'
+import { LAST_RELEASE, rootOf } from '../support/checkout.ts'
 import { progress } from '../support/run-bench.ts'
 import { comparePairs } from './pairs.ts'
 import { Player, TITLES } from './play.ts'
 
-const RELEASE = '8462e147'
-/** The last one whose trial decided only about zero copy and formats. */
-const GPU_RELEASE = 'ad896d05'
+const CLUSTER_RELEASE = '8462e147'
 const DOOM_FILE = 'examples/games/freedoom.yaml'
 
 /** A library of the checkout `root`, with its own example of Doom and a ROM that it finds. */
@@ -37,35 +36,45 @@ export async function openOnMachine(
 
 export async function playOnMachine({ starts }: BenchOptions): Promise<Row[]> {
   await using stack = new AsyncDisposableStack()
-  const releaseRoot = setUpRelease(RELEASE, 'start').command('', [ROOT])[1][0] ?? ROOT
+  const releaseRoot = rootOf(setUpRelease(LAST_RELEASE, 'start'))
   const players = [await openOnMachine(ROOT, stack), await openOnMachine(releaseRoot, stack)] as const
-  return await compare(players, starts, 0.6)
+  return await compare(players, starts, 0.7)
 }
 
 /** On NVIDIA's test card. The first pair, which does not count, stores each side's verdict. */
 export async function playOnCard({ starts }: BenchOptions): Promise<Row[]> {
   await using stack = new AsyncDisposableStack()
   const { withCards } = stack.use(await openTestGpu(['nvidia']))
-  const releaseRoot = setUpRelease(GPU_RELEASE, 'start').command('', [ROOT])[1][0] ?? ROOT
+  const releaseRoot = rootOf(setUpRelease(LAST_RELEASE, 'start'))
   const players = [
     await openOnMachine(ROOT, stack, [], withCards),
     await openOnMachine(releaseRoot, stack, [], withCards),
   ] as const
-  return await compare(players, starts, 1.1, GPU_RELEASE)
+  return await compare(players, starts, 1.1)
 }
 
 /** The cluster is removed afterwards, so its objects are not. */
 export async function playOnCluster(suite: Suite, { starts }: BenchOptions): Promise<Row[]> {
   const roms = { [`ROMs/gb/${TITLES.rom}.gb`]: scrollingRom() }
-  await using sites = await openSideBySide(suite, { release: RELEASE, gameFile: DOOM_FILE, roms, log: progress })
-  return await compare([await Player.signIn(sites.ours), await Player.signIn(sites.released)], starts, 0.75)
+  await using sites = await openSideBySide(suite, {
+    release: CLUSTER_RELEASE,
+    gameFile: DOOM_FILE,
+    roms,
+    log: progress,
+  })
+  return await compare(
+    [await Player.signIn(sites.ours), await Player.signIn(sites.released)],
+    starts,
+    0.75,
+    CLUSTER_RELEASE,
+  )
 }
 
 async function compare(
   [ours, released]: readonly [Player, Player],
   pairs: number,
   mostRatio: number,
-  release = RELEASE,
+  release: string = LAST_RELEASE,
 ): Promise<Row[]> {
   return await comparePairs({
     release,
