@@ -36,8 +36,18 @@ const BUILDS = {
   directory: MEDIA,
 }
 const BENCHES = Object.keys(BUILDS)
+/** The reports that README.md quotes, each with its bench and options. They must come from one commit on one machine. */
+const README_REPORTS = {
+  roms: ['roms'],
+  rooms: ['latency', '--peer', 'selkies'],
+  peers: ['fanout', '--peer', 'janus', '--peer', 'livekit'],
+  latency: ['latency', '--seconds', '6', '--warmup', '6'],
+  sessions: ['sessions'],
+  reconcile: ['reconcile'],
+}
 const USAGE = `usage: npm run bench            run ${BENCHES.join(', ')}, write tools/bench/results/*.json, render docs/benchmarks.md
        npm run bench -- --quick  check in about 15 minutes that all of them run; writes nothing
+       npm run bench -- --readme record only the figures of README.md, with Selkies, Janus and LiveKit beside them
        npm run bench:NAME -- [--json FILE] [--help] ...
 `
 
@@ -68,11 +78,16 @@ async function main([name, ...args]) {
   // Whoever only asks needs nothing built.
   if (options.includes('--help')) await setupOrExit('node')
   else await setupOrExit('test', { only: stepsFor((all ? BENCHES : [name]).map((one) => ({ builds: BUILDS[one] }))) })
-  if (!all) return runOrExit(name, options)
+  await (all ? runAll(options) : runOrExit(name, options))
+}
+
+async function runAll(options) {
   const quick = options.includes('--quick')
-  for (const bench of BENCHES) {
-    const json = join(root, 'tools', 'bench', 'results', `${bench}.json`)
-    await runOrExit(bench, quick ? options : [...options, '--json', json])
+  const shared = options.filter((option) => option !== '--readme')
+  const reports = options.includes('--readme') ? Object.entries(README_REPORTS) : BENCHES.map((one) => [one, [one]])
+  for (const [report, [bench, ...own]] of reports) {
+    const json = join(root, 'tools', 'bench', 'results', `${report}.json`)
+    await runOrExit(bench, [...own, ...shared, ...(quick ? [] : ['--json', json])])
   }
   if (!quick) await runOrExit('render', [])
 }

@@ -27,9 +27,8 @@ export function describeMachine(): Machine {
 export async function describeCommit(root: string): Promise<string> {
   try {
     const { stdout: commit } = await run('git', ['rev-parse', '--short=12', 'HEAD'], { cwd: root })
-    const { stdout: changes } = await run('git', ['status', '--porcelain', '-uno', '--', ':!bench', ':!docs'], {
-      cwd: root,
-    })
+    const written = [':!tools/bench/results', ':!docs', ':!*README.md']
+    const { stdout: changes } = await run('git', ['status', '--porcelain', '-uno', '--', ...written], { cwd: root })
     return commit.trim() + (changes.trim() === '' ? '' : '+changes')
   } catch {
     return 'unknown'
