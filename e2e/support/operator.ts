@@ -8,7 +8,6 @@ import { type Program, startOurs } from '@nestri/testing'
 export type Metrics = (name: string, labels?: Readonly<Record<string, string>>) => number
 
 export interface OperatorProcess extends AsyncDisposable {
-  pid: number
   /** All metrics of one moment. Those of the event loop tell of the time since they were read last. */
   metrics: () => Promise<Metrics>
   /** One metric of now. */
@@ -55,7 +54,6 @@ export async function startOperator(
   }
   const metric = async (...one: Parameters<Metrics>): Promise<number> => (await read())(...one)
   return {
-    pid: program.child.pid ?? 0,
     metrics: read,
     metric,
     memoryMib: async () => (await metric('process_resident_memory_bytes')) / 1024 ** 2,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What benches need to open a library and to use its page.
 
-export { linksOf } from '../cluster/rooms.ts'
 export { openSuite, type Suite } from '../cluster/suite.ts'
 export { scrollingRom } from '../game-roms.ts'
 export * from './cluster.ts'

@@ -48,9 +48,9 @@ function recount({ directory }: SimulatedRelay, second: number): void {
 
 /**
  * Splits the mesh in two for 10 s, in which every tenth room gets a new runner on another relay; then makes it whole.
- * Returns when the last relay learned the last thing, and the CPU time that a relay had spent by then, both in ms.
+ * Returns when the last relay learned the last thing, in ms.
  */
-async function heal(epoch: number): Promise<{ healMs: number; cpuMs: number }> {
+async function heal(epoch: number): Promise<number> {
   const half = new Map(relays.live.map(({ id }, i) => [id, i % 2]))
   network.split((id) => half.get(id) ?? 0)
   await time.pass(9_000)
@@ -63,14 +63,12 @@ async function heal(epoch: number): Promise<{ healMs: number; cpuMs: number }> {
       learnedMs = time.nowMs - startMs
     }),
   )
-  const before = process.cpuUsage()
   network.split(() => 0)
   await time.pass(3_000)
-  const { user, system } = process.cpuUsage(before)
   for (const forget of undo) forget()
   const difference = relays.difference()
   if (difference !== undefined) throw new Error(`not the same tables after 3 s: ${difference.slice(0, 1_000)}`)
-  return { healMs: learnedMs, cpuMs: (user + system) / 1_000 / relayCount }
+  return learnedMs
 }
 
 await time.pass(2_000)
@@ -86,13 +84,6 @@ const playedBytes = await bytesPerSecond((second) => {
   for (const relay of relays.live) recount(relay, second)
 })
 await time.pass(5_000)
-const heals = []
-for (let epoch = 1; epoch <= HEALS; epoch++) heals.push(await heal(epoch))
-const stats = {
-  quietBytes,
-  quietCpuMs,
-  playedBytes,
-  healMs: heals.map(({ healMs }) => healMs),
-  cpuMs: heals.map(({ cpuMs }) => cpuMs),
-}
-console.log(JSON.stringify(stats))
+const healMs = []
+for (let epoch = 1; epoch <= HEALS; epoch++) healMs.push(await heal(epoch))
+console.log(JSON.stringify({ quietBytes, quietCpuMs, playedBytes, healMs }))

@@ -8,7 +8,6 @@ import { ROOT } from '@nestri/e2e'
 import { readOptions, wants } from './options.ts'
 import type { Row } from './report.ts'
 import { valueRow } from './report.ts'
-import { median } from './stats.ts'
 import { progress, runBench } from './support/run-bench.ts'
 
 const run = promisify(execFile)
@@ -24,9 +23,8 @@ interface Stats {
   /** CPU time that a relay spends in a second in which nothing happens, in ms. */
   quietCpuMs: number
   playedBytes: number
-  /** For each heal, when the last relay learned the last thing, and CPU time per relay. */
+  /** For each heal, when the last relay learned the last thing. */
   healMs: number[]
-  cpuMs: number[]
 }
 
 const options = readOptions(
@@ -53,10 +51,6 @@ function rowsOf(rooms: number, relays: number, starts: readonly Stats[]): Row[] 
   const slowest = each(({ healMs }) => Math.max(...healMs))
   const rows = [
     valueRow({ name: `heal ${size}`, unit: 'ms' }, slowest),
-    valueRow(
-      { name: `cpu-of-heal ${size}`, unit: 'ms' },
-      each(({ cpuMs }) => median(cpuMs)),
-    ),
     valueRow(
       { name: `played ${size}`, unit: 'B/s' },
       each(({ playedBytes }) => playedBytes),

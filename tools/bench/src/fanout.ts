@@ -131,9 +131,8 @@ function rowsOf(pairs: readonly Pair[]): Row[] {
     some(({ segmentedLimitUs }) => segmentedLimitUs),
     { ...perPacket, name: 'segmented-gcm-limit' },
   )
-  const over = (limit: 'limitUs' | 'segmentedLimitUs' | 'releaseCpuUs'): number[] =>
+  const over = (limit: 'segmentedLimitUs' | 'releaseCpuUs'): number[] =>
     some(({ cpuUs, [limit]: us }) => (cpuUs === undefined || us === undefined ? undefined : cpuUs / us))
-  add(over('limitUs'), { name: 'relay-cpu-over-limit', unit: 'x' })
   add(over('segmentedLimitUs'), { name: 'relay-cpu-over-segmented-limit', unit: 'x', target: { value: 1.8 } })
   add(over('releaseCpuUs'), { name: 'relay-cpu-over-release', unit: 'x', target: { value: 1.1 } })
   add(

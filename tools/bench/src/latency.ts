@@ -6,11 +6,10 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { VIDEO_CODECS } from '@nestri/protocol'
 import { measureSteps, type Step } from './latency/bitrate-step.ts'
 import { measureJoins } from './latency/joins.ts'
-import { measureLines } from './latency/lines.ts'
-import { watchInChromium } from './latency/on-screen.ts'
+import { measureFar } from './latency/lines.ts'
 import { measureGamepads } from './latency/gamepads.ts'
-import { GAMES, gapRow, latencyRows, LINES } from './latency/rows.ts'
-import type { Line, Measured } from './latency/rows.ts'
+import { GAMES, gapRow, latencyRows } from './latency/rows.ts'
+import type { Measured } from './latency/rows.ts'
 import { startRecording, takeRecording } from './latency/page-reader.ts'
 import { openScene, ROOM, type Scene, treeOf } from './latency/scene.ts'
 import { gapsBetween, glassToGlassMs, ingestMbps } from './latency/samples.ts'
@@ -80,27 +79,14 @@ async function measure720p30(measured: Measured): Promise<void> {
 /** How evenly a game comes that draws faster or slower than the stream. */
 async function measurePace(measured: Measured): Promise<void> {
   for (const game of GAMES) {
-    const keep = (hasRefresh: boolean, gapsMs: number[]): void => {
-      progress(`${gapRow(game, hasRefresh)}: ${percentiles(gapsMs).p99.toFixed(1)} ms (p99)`)
-      ;(measured.gapsMs[gapRow(game, hasRefresh)] ??= []).push(gapsMs)
-    }
     await using scene = await openScene(60, `--fps ${game.fps}${game.isUneven ? ' --uneven' : ''}`)
     await startRecording(scene.page)
     await wait(SETTLE_SECONDS * 1_000)
     await takeRecording(scene.page)
     await wait(SHORT_MS)
-    keep(true, gapsBetween((await takeRecording(scene.page)).frames))
-    await scene.page.goto('about:blank')
-    const link = await scene.relay.link(ROOM, 'player')
-    keep(false, (await watchInChromium(link, SHORT_MS / 1_000, SETTLE_SECONDS)).gapsMs)
-  }
-}
-
-async function measureFar(measured: Measured): Promise<void> {
-  const found = await measureLines(SHORT_MS / 1_000)
-  for (const name of Object.keys(LINES) as Line[]) {
-    progress(`${name}: ${percentiles(found[name]).p50.toFixed(1)} ms`)
-    ;(measured.linesMs[name] ??= []).push(found[name])
+    const gapsMs = gapsBetween((await takeRecording(scene.page)).frames)
+    progress(`${gapRow(game)}: ${percentiles(gapsMs).p99.toFixed(1)} ms (p99)`)
+    ;(measured.gapsMs[gapRow(game)] ??= []).push(gapsMs)
   }
 }
 
@@ -143,14 +129,14 @@ async function measureAlone(save: (rows: Row[]) => Promise<void>): Promise<Row[]
     pliMs: [],
     joinMs: [],
     gamepadMs: [],
-    linesMs: {},
+    farMs: [],
     gapsMs: {},
   }
   for (let i = 0; i < options.starts; i++) {
     progress(`start ${i + 1} of ${options.starts}`)
     if (PARTS.some((part) => !ELSEWHERE.has(part) && wants(options, part))) await measure720p60(measured)
     if (wants(options, '720p30')) await measure720p30(measured)
-    if (wants(options, 'lines')) await measureFar(measured)
+    if (wants(options, 'lines')) measured.farMs.push(await measureFar(SHORT_MS / 1_000))
     if (wants(options, 'pace')) await measurePace(measured)
     await save(latencyRows(measured))
   }

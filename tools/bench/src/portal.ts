@@ -1,24 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench:portal`: what the library adds to a start and a join, and how it copes with 2,000 games and 500 people.
+// `npm run bench:portal`: what the library adds to a join, and how it copes with 2,000 games and 500 people.
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { baseEnv, openRelay, runnerClaims, startOurs } from '@nestri/e2e'
 import {
   LIBRARY_NAMESPACE,
-  linksOf,
   openClusterSite,
   openMachineSite,
   signIn,
   type Suite,
   type TestGame,
-  until,
   writeGames,
 } from '@nestri/e2e/library'
-import { NESTRI_ROOM_DEFAULT_SPEC, toStreamerEnv } from '@nestri/protocol'
 import { readOptions, wants } from './options.ts'
 import { COVER, measureSizes } from './portal/crowd.ts'
-import { DEMO, DEMO_ROOM, measureStarts, toFirstFrame } from './portal/timings.ts'
+import { DEMO, measureJoins } from './portal/timings.ts'
 import { type Row, valueRow } from './report.ts'
 import { runBench } from './support/run-bench.ts'
 import { withCluster } from './support/with-cluster.ts'
@@ -30,36 +26,16 @@ const options = readOptions(
   process.argv.slice(2),
 )
 const { starts, quick: isQuick } = options
-let bareRooms = 0
 
 async function onMachine(): Promise<Row[]> {
   await using site = await openMachineSite({ games: [DEMO] })
-  await using relay = await openRelay()
   const host = await signIn(site.browser, site.hostLink)
-  // Only the runner starts, without a sandbox: the relay runs, and the page already waits.
-  const bareStart = async (): Promise<number> => {
-    const room = `bare-${++bareRooms}`
-    const spec = { ...NESTRI_ROOM_DEFAULT_SPEC, gpu: { ...NESTRI_ROOM_DEFAULT_SPEC.gpu, mode: 'none' as const } }
-    const env = toStreamerEnv(spec, {
-      relayUrl: relay.url.replace('http', 'ws'),
-      room,
-      epoch: 1,
-      token: await relay.keys.sign(runnerClaims(room)),
-    })
-    await host.goto(await relay.link(room, 'player'))
-    await using stack = new AsyncDisposableStack()
-    return await toFirstFrame(host, () =>
-      stack.use(
-        startOurs('streamer/src/runner/main.ts', { ...env, HOME: site.home, PATH: `${baseEnv()['PATH']}:/usr/games` }),
-      ),
-    )
-  }
   const addGames = async (games: TestGame[]): Promise<void> => {
     for (const { metadata } of games) await writeFile(join(site.home, 'games', `${metadata.name}.jpg`), COVER)
     await writeGames(join(site.home, 'games'), games)
   }
   return [
-    ...(await measureStarts('machine', site, host, starts, bareStart)),
+    ...(await measureJoins('machine', site, host, starts)),
     ...(await measureSizes(site, host, { where: 'machine', isQuick, addGames })),
   ]
 }
@@ -76,23 +52,6 @@ async function onCluster(suite: Suite): Promise<Row[]> {
       input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
       timeoutMs: 600_000,
     })
-  const bareStart = async (): Promise<number> => {
-    const name = `bare-${++bareRooms}`
-    await host.goto('about:blank')
-    await create({
-      ...DEMO,
-      kind: 'NestriRoom',
-      metadata: { name },
-      spec: { ...DEMO_ROOM, storage: { home: { name: 'bare' } } },
-    })
-    const ms = await toFirstFrame(
-      host,
-      async () => await host.goto((await linksOf(suite, LIBRARY_NAMESPACE, name)).player),
-    )
-    await kubectl.run(['delete', ...here, 'nr', name])
-    await until('no room', async () => (await site.countRooms()) === 0)
-    return ms
-  }
   const binaryData = { 'cover.jpg': COVER.toString('base64') }
   // The portal reads a cover only when a page shows it.
   const addGames = async (games: TestGame[]): Promise<void> =>
@@ -115,7 +74,7 @@ async function onCluster(suite: Suite): Promise<Row[]> {
     return [valueRow({ name: `memory cluster ${games} games`, unit: 'MiB' }, [mib])]
   }
   return [
-    ...(await measureStarts('cluster', site, host, starts, bareStart)),
+    ...(await measureJoins('cluster', site, host, starts)),
     ...(await measureSizes(site, host, { where: 'cluster', isQuick, addGames, measure })),
   ]
 }

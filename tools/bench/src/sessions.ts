@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run bench:sessions`: what whole sessions of real games cost, show and sound like, beside a release.
 
-import { type RelayHost, ROOT, setUpRelease } from '@nestri/e2e'
+import { type RelayHost, setUpRelease } from '@nestri/e2e'
 import { readOptions, wants } from './options.ts'
 import { type Row, valueRow } from './report.ts'
 import { measureDensity } from './sessions/density.ts'
 import { measureDoom, measureExamples, measureRom, measureVsync } from './sessions/games.ts'
 import { measureQuality, recordClip } from './sessions/quality.ts'
-import { type Pair, playedRows, qualityRows, RELEASE, sessionRows, vsyncRows } from './sessions/rows.ts'
+import { type Pair, playedRows, qualityRows, RELEASE, sessionRows, vsyncRow } from './sessions/rows.ts'
 import { measureSound, soundRows } from './sessions/sound.ts'
+import { rootOf } from './support/checkout.ts'
 import { progress, runBench } from './support/run-bench.ts'
 
 const PARTS: Readonly<Record<string, () => Promise<Row[]>>> = {
   doom: async () => sessionRows('doom', await inTurns(async (host) => await measureDoom(rootOf(host), options))),
   rom: async () => sessionRows('rom', await inTurns(async (host) => await measureRom(rootOf(host), options))),
-  vsync: async () =>
-    vsyncRows(await repeat(async () => await measureVsync(ROOT)), await measureVsync(rootOf(release()))),
+  vsync: async () => [vsyncRow(await repeat(measureVsync))],
   quality: async () => {
     await using clip = await recordClip()
     return qualityRows(await inTurns(async (host) => await measureQuality(clip, host)))
@@ -33,10 +33,6 @@ let releaseHost: RelayHost | undefined
 function release(): RelayHost {
   releaseHost ??= setUpRelease(RELEASE, 'start')
   return releaseHost
-}
-
-function rootOf(host: RelayHost | undefined): string {
-  return host?.command('', [ROOT])[1][0] ?? ROOT
 }
 
 async function repeat<T>(measure: (run: number) => Promise<T>): Promise<T[]> {

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// The same room over long lines: a proxy between relay and page delays what passes, loses some of it, or lets it wait by chance.
+// The same room over a long connection: a proxy between relay and page delays the packets, and loses some.
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { openBrowser, openMediaProxies, openRelay, openRunner, openUdpProxyProcess, X11_CLOCK } from '@nestri/e2e'
 import { startRecording, takeRecording } from './page-reader.ts'
-import { LINES } from './rows.ts'
-import type { Line } from './rows.ts'
 import { glassToGlassMs } from './samples.ts'
 import { ROOM } from './scene.ts'
 
-/** After a change of the line the bitrate has to settle. */
-const SETTLE_MS = 4_000
+/** In each direction. */
+const IMPAIRMENT = { delayMs: 15, loss: 0.01, jitterMs: 0 }
+/** The bitrate has to settle after the connection has changed. */
+const SETTLE_MS = 8_000
 
-/** Drawn to presented, in ms, over each line. */
-export async function measureLines(seconds: number): Promise<Record<Line, number[]>> {
+/** The time from drawing each frame to presenting it, in ms. */
+export async function measureFar(seconds: number): Promise<number[]> {
   await using relay = await openRelay()
   const game = `${X11_CLOCK} --fps 60`
   const env = { FRAMERATE: '60', VIDEO_BITRATE: '6000', VIDEO_BITRATE_MAX: '6000' }
@@ -22,13 +22,9 @@ export async function measureLines(seconds: number): Promise<Record<Line, number
   await using browser = await openBrowser()
   const page = await proxies.openPage(browser, 'player')
   await startRecording(page)
-  const found: Record<Line, number[]> = { '30ms-rtt': [], '30ms-rtt 1%-loss': [], '30ms-rtt 5ms-jitter': [] }
-  for (const name of Object.keys(LINES) as Line[]) {
-    proxies.impair(LINES[name])
-    await wait(SETTLE_MS)
-    await takeRecording(page)
-    await wait(seconds * 1_000)
-    found[name] = glassToGlassMs((await takeRecording(page)).frames)
-  }
-  return found
+  proxies.impair(IMPAIRMENT)
+  await wait(SETTLE_MS)
+  await takeRecording(page)
+  await wait(seconds * 1_000)
+  return glassToGlassMs((await takeRecording(page)).frames)
 }

@@ -2,8 +2,8 @@
 // Frames as they are on an X server's screen, whose pixels are read from outside: no viewer is asked when it has shown
 // one. That screen has no refresh, so it shows a stream as evenly as it comes.
 
-import { setImmediate, setTimeout as wait } from 'node:timers/promises'
-import { baseEnv, BROWSER_ARGS, CHROMIUM, logPage, openScreen, type Screen } from '@nestri/e2e'
+import { setImmediate } from 'node:timers/promises'
+import { baseEnv, BROWSER_ARGS, CHROMIUM, logPage, type Screen } from '@nestri/e2e'
 import { clockAgeMs } from '@nestri/protocol'
 import { chromium } from 'playwright-core'
 
@@ -67,13 +67,4 @@ export async function watchScreen(screen: Screen, seconds: number): Promise<Show
     await setImmediate()
   }
   return { agesMs, timesMs, gapsMs: timesMs.slice(1).map((atMs, i) => atMs - (timesMs[i] ?? atMs)) }
-}
-
-/** What Chromium shows of a page, on a screen of its own. */
-export async function watchInChromium(link: string, seconds: number, warmUpSeconds: number): Promise<ShownFrames> {
-  await using screen = await openScreen()
-  await using _browser = await openChromiumOn(link, screen)
-  await screen.showsNewFrame()
-  await wait(1_000 * warmUpSeconds)
-  return await watchScreen(screen, seconds)
 }

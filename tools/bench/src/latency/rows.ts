@@ -22,8 +22,8 @@ export interface Measured {
   joinMs: number[][]
   /** Buttons of a gamepad. */
   gamepadMs: number[][]
-  /** Glass to glass by line. */
-  linesMs: Partial<Record<Line, number[][]>>
+  /** Glass to glass over a long connection. */
+  farMs: number[][]
   /** Times between different frames, by the name of the row. */
   gapsMs: Partial<Record<string, number[][]>>
 }
@@ -39,17 +39,9 @@ export const GAMES: readonly Game[] = [
   { fps: 60, isUneven: true },
 ]
 
-export function gapRow({ fps, isUneven }: Game, hasRefresh: boolean): string {
-  return `gap ${hasRefresh ? '' : 'without refresh '}of a game with ${isUneven ? 'uneven ' : ''}${fps} fps`
+export function gapRow({ fps, isUneven }: Game): string {
+  return `gap of a game with ${isUneven ? 'uneven ' : ''}${fps} fps`
 }
-
-/** Long lines by name; times and loss in one direction. */
-export const LINES = {
-  '30ms-rtt': { delayMs: 15, loss: 0, jitterMs: 0 },
-  '30ms-rtt 1%-loss': { delayMs: 15, loss: 0.01, jitterMs: 0 },
-  '30ms-rtt 5ms-jitter': { delayMs: 15, loss: 0, jitterMs: 5 },
-} as const
-export type Line = keyof typeof LINES
 
 const { payloadType } = VIDEO_CODECS.h264
 
@@ -84,17 +76,15 @@ const VIDEO: readonly Distribution[] = [
   },
 ]
 
-const FAR: readonly Distribution[] = (Object.keys(LINES) as Line[]).map((name) => ({
-  row: { name: `glass-to-glass ${name}`, unit: 'ms' },
-  starts: ({ linesMs }) => linesMs[name] ?? [],
-}))
+const FAR: Distribution = {
+  row: { name: 'glass-to-glass 30ms-rtt 1%-loss', unit: 'ms' },
+  starts: ({ farMs }) => farMs,
+}
 
-const EVENNESS: readonly Distribution[] = [false, true].flatMap((hasRefresh) =>
-  GAMES.map((game) => ({
-    row: { name: gapRow(game, hasRefresh), unit: 'ms' },
-    starts: ({ gapsMs }) => gapsMs[gapRow(game, hasRefresh)] ?? [],
-  })),
-)
+const EVENNESS: readonly Distribution[] = GAMES.map((game) => ({
+  row: { name: gapRow(game), unit: 'ms' },
+  starts: ({ gapsMs }) => gapsMs[gapRow(game)] ?? [],
+}))
 
 const REQUESTS: readonly Distribution[] = [
   {
@@ -123,10 +113,6 @@ const VALUES: readonly Value[] = [
   cpu('runner-cpu', 'runner'),
   cpu('x-server-cpu', 'xServer'),
   cpu('game-cpu', 'game'),
-  {
-    row: { name: 'runner-rss', unit: 'MiB' },
-    values: ({ still }) => still.map(({ runnerRssMib }) => runnerRssMib),
-  },
   {
     row: { name: 'runner-pss', unit: 'MiB' },
     values: ({ still }) => still.map(({ runnerPssMib }) => runnerPssMib),
@@ -169,7 +155,7 @@ export function latencyRows(measured: Measured): Row[] {
   })
   return [
     ...distributions(VIDEO),
-    ...distributions(FAR),
+    ...distributions([FAR]),
     ...distributions(EVENNESS),
     ...encodeRow(measured.still),
     ...distributions(REQUESTS),

@@ -20,7 +20,6 @@ export interface Window {
   stats: StreamStats[]
   /** Percent of one core. */
   cpu: { runner: number; xServer: number; game: number; relay: number; browser: number; others: number }
-  runnerRssMib: number
   runnerPssMib: number
   /** CPU of each process of the runner, for the cause of a miss. */
   runnerDetails: string[]
@@ -73,7 +72,6 @@ export async function measureWindow(scene: Scene, seconds: number, withKeys: boo
       browser: share('browser'),
       others: (100 * busyMs) / elapsedMs - Object.keys(after).reduce((sum, name) => sum + share(name), 0),
     },
-    runnerRssMib: (after['runner'] ?? []).reduce((sum, { rssMib }) => sum + rssMib, 0),
     runnerPssMib: memoryMib(after['runner'] ?? []),
     runnerDetails: details(before['runner'] ?? [], after['runner'] ?? [], elapsedMs),
     framesDecoded,

@@ -10,10 +10,8 @@ import { expectingRestarts } from '../support/restarts.ts'
 import { progress } from '../support/run-bench.ts'
 
 /** The demo, at 720p60. */
-export const DEMO_ROOM: object = { gpu: { mode: 'none' }, resources: { requests: { cpu: '100m', memory: '256Mi' } } }
+const DEMO_ROOM: object = { gpu: { mode: 'none' }, resources: { requests: { cpu: '100m', memory: '256Mi' } } }
 export const DEMO: TestGame = gameObject('demo', 'Demo', { room: DEMO_ROOM })
-/** The portal allows six starts a minute. */
-const START_EVERY_MS = 10_500
 
 /** Unix ms at which the page has such an element. */
 async function appears(page: Page, selector: string): Promise<number> {
@@ -26,7 +24,7 @@ async function appears(page: Page, selector: string): Promise<number> {
 }
 
 /** Milliseconds from `begin` to the first frame on the page. */
-export async function toFirstFrame(page: Page, begin: () => unknown): Promise<number> {
+async function toFirstFrame(page: Page, begin: () => unknown): Promise<number> {
   const startedMs = Date.now()
   await begin()
   return (await appears(page, 'video:not(.coming)')) - startedMs
@@ -45,7 +43,7 @@ async function pairs(
   measures: (() => Promise<number>)[],
 ): Promise<Row[]> {
   const times: [number[], number[]] = [[], []]
-  // The first pair makes the homes and warms the caches.
+  // The first pair warms the caches.
   for (let pair = 0; pair <= count; pair++) {
     for (const i of pair % 2 === 0 ? ([0, 1] as const) : ([1, 0] as const)) {
       const ms = (await measures[i]?.()) ?? Number.NaN
@@ -57,33 +55,10 @@ async function pairs(
   return [...times.map((values, i) => valueRow({ name: `${names[i]} ${where}`, unit: 'ms' }, values)), extra]
 }
 
-/** @param bareStart starts the same room without the library, returns the time to its first frame, and removes it */
-export async function measureStarts(
-  where: string,
-  site: Site,
-  page: Page,
-  count: number,
-  bareStart: () => Promise<number>,
-): Promise<Row[]> {
+/** Starts the demo, and joins it in turns by Continue and by a plain link. */
+export async function measureJoins(where: string, site: Site, page: Page, count: number): Promise<Row[]> {
   const home = urlOf(page)
-  const end = async (): Promise<void> => {
-    await command(page, 'end', {})
-    await until('no room', async () => (await site.countRooms()) === 0)
-  }
-  let lastMs = 0
-  const play = async (): Promise<number> => {
-    await until('the rate limit', () => Date.now() - lastMs > START_EVERY_MS)
-    lastMs = Date.now()
-    return await afterButton(page, home, 'Play')
-  }
-  const starts = await pairs(['play', 'bare-start'], where, count, [
-    async () => {
-      await using _session = { [Symbol.asyncDispose]: end }
-      return await play()
-    },
-    bareStart,
-  ])
-  await play()
+  await afterButton(page, home, 'Play')
   const plainJoin = async (): Promise<number> => {
     const link = roomLink({ origin: home, ...(await command(page, 'pass', {})) })
     await page.goto(home)
@@ -97,8 +72,9 @@ export async function measureStarts(
       ]),
   )
   await page.goto(home)
-  await end()
-  return [...starts, ...joins]
+  await command(page, 'end', {})
+  await until('no room', async () => (await site.countRooms()) === 0)
+  return joins
 }
 
 /** From opening the address, with an empty cache, until a loaded cover has the focus. */

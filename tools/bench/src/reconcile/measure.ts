@@ -10,8 +10,6 @@ import { pause, waitFor } from '@nestri/runtime'
 import { progress } from '../support/run-bench.ts'
 import { bareStateSeconds } from './bare-watch.ts'
 import { concurrently, created } from './clients.ts'
-import { CpuMeter } from './cpu-meter.ts'
-import type { CpuOfRoom } from './cpu-meter.ts'
 import { operatorWrites, rankCorrelation } from './stats.ts'
 import { barePod, CAPACITY, NODES, PODS_PATH, RELAYS_PATH, relayObject, ROOMS_PATH } from './objects.ts'
 import { watchPods } from './pod-watch.ts'
@@ -24,15 +22,11 @@ export interface Stats {
   burst: { rooms: number; seconds: number; perSecond: number; order: number }
   /** Bare pods that the same clients create in the same cluster, per second. */
   barePodsPerSecond: number
-  /** CPU time of a room in the burst, in ms. */
-  cpuOfRoom: CpuOfRoom
   /** Room created to pod asked for, in ms, at ARRIVALS_PER_SECOND while the population is there. */
   applyToPodMs: number[]
   /** Writes of the operator per room from its creation until its pod runs. */
   writesPerRoom: number
   memoryMib: number
-  /** Event loop delay, p99 in ms, over the burst. */
-  loopLagMs: number
   restart: { seconds: number; writes: number }
   /** What the API server needs to send all rooms and pods, in s: no restart can be faster. */
   bareStateSeconds: number
@@ -103,19 +97,15 @@ async function measureBurst(
 ): Promise<void> {
   progress(`a burst of ${rooms} rooms`)
   const mark = await api.auditMark()
-  const cpu = new CpuMeter({ apiServer: api.pids.apiServer, etcd: api.pids.etcd, operator: operator.pid })
-  // The delay of the event loop is that since the last look.
-  await operator.metrics()
   await Promise.all([
     population.createAll('burst', rooms),
     population.untilPods(rooms, { deadlineMs: BURST_MS.all + rooms * BURST_MS.room, log: progress }),
   ])
-  const loopLagMs = (await operator.metric('nodejs_eventloop_lag_p99_seconds')) * 1000
-  await report({ burst: burstOf(population.times('burst')), loopLagMs })
+  await report({ burst: burstOf(population.times('burst')) })
   progress('all pods are there; what is left is to say that they run')
   await quiet(operator, rooms)
   const writesPerRoom = operatorWrites(await api.auditEvents(mark)).length / rooms
-  await report({ cpuOfRoom: cpu.perRoom(rooms), writesPerRoom })
+  await report({ writesPerRoom })
 }
 
 function burstOf(times: readonly RoomTimes[]): Stats['burst'] {

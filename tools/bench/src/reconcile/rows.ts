@@ -27,12 +27,7 @@ const SPEED: readonly RowPlan[] = [
 
 const COST: readonly RowPlan[] = [
   { name: 'api-writes-per-room', unit: '', target: { value: 5 }, read: ({ writesPerRoom }) => writesPerRoom },
-  { name: 'api-server-cpu-per-room', unit: 'ms', read: ({ cpuOfRoom }) => cpuOfRoom?.apiServer },
-  { name: 'etcd-cpu-per-room', unit: 'ms', read: ({ cpuOfRoom }) => cpuOfRoom?.etcd },
-  { name: 'operator-cpu-per-room', unit: 'ms', read: ({ cpuOfRoom }) => cpuOfRoom?.operator },
-  { name: 'others-cpu-per-room', unit: 'ms', read: ({ cpuOfRoom }) => cpuOfRoom?.others },
   { name: 'operator-rss', unit: 'MiB', read: ({ memoryMib }) => memoryMib },
-  { name: 'event-loop-lag', unit: 'ms', read: ({ loopLagMs }) => loopLagMs },
 ]
 
 const QUIET: readonly RowPlan[] = [

@@ -78,15 +78,10 @@ export async function measureRom(root: string, timing: Timing): Promise<Session>
 }
 
 /** The frames a second that glxgears counts, in a room of 30. */
-export async function measureVsync(root: string): Promise<number> {
+export async function measureVsync(): Promise<number> {
   await using home = await mkdtempDisposable(join(tmpdir(), 'nestri-bench-'))
   const file = clockRoom('gears', '  display: { framerate: 30 }\n', ['sh', '-c', 'exec glxgears >~/rate'])
-  await using _room = await openLauncher(
-    file,
-    { HOME: home.path },
-    ['--sandbox', '--network', 'none'],
-    launcherOf(root),
-  )
+  await using _room = await openLauncher(file, { HOME: home.path }, ['--sandbox', '--network', 'none'])
   const output = join(home.path, '.local/share/nestri/homes/room.gears/rate')
   const rate = async (): Promise<string | undefined> =>
     /([\d.]+) FPS/.exec(await readFile(output, 'utf8').catch(() => ''))?.[1]

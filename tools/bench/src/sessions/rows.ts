@@ -46,18 +46,14 @@ export function sessionRows(game: 'doom' | 'rom', pairs: readonly Pair<Session>[
   }
   return [
     ...playedRows(game, ours, fps),
-    ...playedRows(`${game} ${RELEASE}`, released),
     ...compare(`frame-cpu ${game}`, 'ms', frameRatio, (session) => (session.cpuPercent * 10) / session.fps),
     ...compare(`${unwatched} ${game}`, CPU, unwatchedRatio, (session) => session.unwatchedPercent),
   ]
 }
 
 /** The desktop refreshes at 60 Hz. */
-export function vsyncRows(ours: readonly number[], released: number): Row[] {
-  return [
-    valueRow({ name: 'vsync', unit: 'frames/s', target: { atLeast: 58, value: 61 } }, ours),
-    valueRow({ name: `vsync ${RELEASE}`, unit: 'frames/s' }, [released]),
-  ]
+export function vsyncRow(rates: readonly number[]): Row {
+  return valueRow({ name: 'vsync', unit: 'frames/s', target: { atLeast: 58, value: 61 } }, rates)
 }
 
 /** A game of 30 frames a second in a room of 60. */

@@ -2,7 +2,6 @@
 // Writes the figures of `bench:sessions` into the two hand-written pages that show some. Pure.
 
 import type { Report } from '../report.ts'
-import { RELEASE } from './rows.ts'
 
 const LABELS: Readonly<Record<string, string>> = { doom: 'Doom, as `npm start` runs it', rom: 'a Game Boy ROM' }
 const HEAD = '| game | cores used | memory, MiB | frames a second | video, Mbit/s |\n|---|--:|--:|--:|--:|\n'
@@ -22,7 +21,7 @@ function videoCell(rows: Rows, game: string): string | undefined {
 
 /** docs/choosing.md with its table of games replaced. */
 export function withSizingTable(page: string, rows: Rows): string {
-  const games = rows.flatMap(({ name }) => (name.endsWith(RELEASE) ? [] : (/^cpu (.+)/.exec(name)?.[1] ?? [])))
+  const games = rows.flatMap(({ name }) => /^cpu (.+)/.exec(name)?.[1] ?? [])
   if (games.length === 0) return page
   const lines = games.map((game) => {
     const cells = [
