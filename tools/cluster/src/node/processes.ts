@@ -3,7 +3,7 @@
 // process of the node's pid namespace has to be ended: the kernel ends all others before that one is gone.
 
 import { readdir, readFile } from 'node:fs/promises'
-import { ownProgram, waitFor } from '@nestri/runtime'
+import { ownProgram, processEntry, waitFor } from '@nestri/runtime'
 
 /** The program that runs inside of a node; the folder of its cluster is its only argument. */
 export const SUPERVISOR: string = ownProgram('./node-main', import.meta.url)
@@ -43,8 +43,11 @@ export async function initOf(folder: string): Promise<number | undefined> {
 /** Ends all processes of a node. Returns how many there were to end. */
 export async function endNode(folder: string): Promise<number> {
   const found = await nodeProcesses(folder)
+  const entries = found.flatMap(({ pid }) => processEntry(pid) ?? [])
   for (const { pid } of found) kill(pid)
-  await waitFor(async () => (await nodeProcesses(folder)).length === 0, {
+  // The first process loses its command line at once, but exists until all others have ended.
+  const areGone = (): boolean => entries.every(({ pid, startTime }) => processEntry(pid)?.startTime !== startTime)
+  await waitFor(async () => areGone() && (await nodeProcesses(folder)).length === 0, {
     what: `the end of the node in ${folder}`,
     deadlineMs: END_WITHIN_MS,
   })
