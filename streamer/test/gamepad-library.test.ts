@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
@@ -39,6 +39,13 @@ test("a missing 32-bit loader is no error, but the machine's own must answer", (
   const missing = { path: join(folder, 'missing'), build: 'libnestri-pads-32.so' }
   assert.match(installGamepadLibrary(join(folder, 'only64'), [loader(`echo 'dl_dst_lib="lib"'`), missing]), /\$LIB/)
   assert.throws(() => installGamepadLibrary(join(folder, 'old'), [loader('exit 1')]), /ld\.so .* needs glibc 2\.33/)
+})
+
+test("the rest of a loader's diagnostics is not waited for", () => {
+  const slow = loader(`echo 'dl_dst_lib="lib"'; printf '%4000s' ''; sleep 5 >&- 2>&-; touch "$0.finished"`)
+  assert.match(installGamepadLibrary(join(folder, 'slow'), [slow]), /\$LIB/)
+  assert.ok(existsSync(join(folder, 'slow/lib/libnestri-pads.so')))
+  assert.ok(!existsSync(`${slow.path}.finished`))
 })
 
 test('the library loads from a folder that is mounted noexec', () => {

@@ -17,6 +17,11 @@ const BUILT = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/preload/`, import.meta.url),
 )
 const LOADER_TIMEOUT_MS = 10_000
+/**
+ * The loader is ended after so much output, which begins with `$LIB`. Since glibc 2.40 it goes on to query every CPU in
+ * detail, which takes 0.3 s in a virtual machine with two CPUs.
+ */
+const DIAGNOSTICS_BYTES = 1_024
 
 type Variables = Readonly<Record<string, string>>
 
@@ -82,8 +87,10 @@ function install(folder: string, { path, build }: Loader): string | undefined {
 
 /** What a loader substitutes for `$LIB`. It differs between distributions: `lib` has 64 bits on Arch, 32 on Fedora. */
 function libOf(loader: string): string | undefined {
-  const answer = spawnSync(loader, ['--list-diagnostics'], { encoding: 'utf8', env: {}, timeout: LOADER_TIMEOUT_MS })
-  return answer.status === 0 ? /^dl_dst_lib="(.+)"$/m.exec(answer.stdout)?.[1] : undefined
+  const limits = { timeout: LOADER_TIMEOUT_MS, maxBuffer: DIAGNOSTICS_BYTES }
+  const { stdout } = spawnSync(loader, ['--list-diagnostics'], { encoding: 'utf8', env: {}, ...limits })
+  // The output is null if the loader does not exist.
+  return /^dl_dst_lib="(.+)"$/m.exec((stdout as string | null) ?? '')?.[1]
 }
 
 /** A link would dangle in a sandbox, but a copy cannot be loaded from a file system that is mounted noexec. */
