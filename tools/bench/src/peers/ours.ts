@@ -14,7 +14,8 @@ export async function openOurs(work: Work, release?: RelayHost): Promise<Room> {
   const { size, framerateFps, bitrateKbps, game, address } = work
   await using stack = new AsyncDisposableStack()
   const listen = address === undefined ? {} : { NESTRI_LISTEN_ADDRESS: '0.0.0.0' }
-  const relay = stack.use(await openRelay(listen, undefined, release))
+  // That is the relay's default, and the other systems serve no metrics either.
+  const relay = stack.use(await openRelay({ METRICS: 'false', ...listen }, undefined, release))
   const settings = {
     NESTRI_LAUNCH_CMD: game.join(' '),
     NESTRI_GRACE: '0',

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the programs of this checkout or of a release, so that a bench can compare them.
 
+import { existsSync } from 'node:fs'
 import { NODE, type Program, type Relay, type RelayHost, roomIsLive, ROOT, runnerEnv, startProgram } from '@nestri/e2e'
 import { RUNNER_V8_FLAGS } from '@nestri/runtime'
 
 /** The release that most targets refer to. */
 export const LAST_RELEASE = 'ad896d05'
-const RUNNER_ARGS = [...RUNNER_V8_FLAGS, '--conditions=source', `${ROOT}streamer/src/runner/main.ts`]
+/** The product starts the bundle. Older releases have none. */
+const RUNNERS = ['streamer/build/runner/main.js', 'streamer/src/runner/main.ts']
 
 /** The folder of a checkout. `release` is from `setUpRelease`, and undefined means this checkout. */
 export function rootOf(release: RelayHost | undefined): string {
@@ -21,9 +23,10 @@ export async function openRunnerOf(
   settings: Readonly<Record<string, string>>,
 ): Promise<Program> {
   await using stack = new AsyncDisposableStack()
-  const [command, args] = release?.command(NODE, RUNNER_ARGS) ?? [NODE, RUNNER_ARGS]
+  const program = RUNNERS.map((path) => rootOf(release) + path).find((path) => existsSync(path)) ?? ''
+  const args = [...RUNNER_V8_FLAGS, '--conditions=source', program]
   const env = await runnerEnv(relay, { room, env: { NESTRI_CAPTURE: 'x11', ...settings } })
-  const runner = stack.use(startProgram({ name: 'runner', command, args, env }))
+  const runner = stack.use(startProgram({ name: 'runner', command: NODE, args, env }))
   await roomIsLive(relay, room, runner)
   stack.move()
   return runner
