@@ -4,7 +4,7 @@
 import { LINES_TEXTS } from './lines/texts.ts'
 import type { BenchText, Headline } from './markdown.ts'
 import { MOONLIGHT_TEXT } from './moonlight/texts.ts'
-import { ROMS_TEXT } from './roms/texts.ts'
+import { ROMS_HEADLINES, ROMS_TEXT } from './roms/texts.ts'
 import { STARTS_HEADLINES, STARTS_TEXTS } from './starts/texts.ts'
 import { ROOM_TEXTS } from './support/room-texts.ts'
 import { SESSIONS_TEXT, WINDOWS_TEXT } from './sessions/texts.ts'
@@ -38,6 +38,7 @@ export const HEADLINES: readonly Headline[] = [
   { bench: 'hop', row: 'hop-added-latency', label: 'Delay that a second relay adds' },
   { bench: 'hop', row: 'drain-black player', label: 'The video pauses when the player’s relay drains' },
   { bench: 'hop', row: 'relay-kill-black', label: 'The video pauses when the room’s relay is killed' },
+  ...ROMS_HEADLINES,
   ...STARTS_HEADLINES,
   { bench: 'reconcile', row: 'apply-to-pod 10k', label: 'A new room gets its pod, among 10,000 rooms' },
   { bench: 'reconcile', row: 'operator-rss 10k', label: 'Memory of the operator' },

@@ -90,7 +90,7 @@ test('every headline row is recorded', async () => {
   )
 })
 
-test("no recorded time, rate or memory size has a target, except the budgets of automatic states, a change of codec, the gateway and a phone's delay", async () => {
+test("no recorded time, rate or memory size has a target, except the budgets of automatic states, the gateway and a phone's delay", async () => {
   const absolute = new Set(['µs', 'ms', 's', 'ms/s', '1/s', '% of a core', 'MiB'])
   // The times of `lines` follow from the emulated line, and not from the machine.
   const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines')
@@ -101,15 +101,7 @@ test("no recorded time, rate or memory size has a target, except the budgets of 
     rows
       .filter(({ name, target }) => target !== null && !/^(sound-behind|home) /.test(`${name} `))
       .map(({ name }) => name),
-    [
-      'delay game-boy',
-      'delay playstation',
-      'pause at change to vp8',
-      'pause at change to h264',
-      'later-than-view',
-      'gateway-cpu',
-      'added delay',
-    ],
+    ['delay game-boy', 'delay playstation', 'later-than-view', 'gateway-cpu', 'added delay'],
   )
 })
 

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes docs/benchmarks.md, its plots and tools/bench/README.md from tools/bench/results/ and tools/bench/notes.md.
-// It also updates the figures of real games in README.md and docs/choosing.md.
+// It also updates the figures in README.md and docs/choosing.md.
 
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { BENCH_TEXTS, HEADLINES } from './bench-texts.ts'
+import { withPerformance } from './front-page.ts'
 import { parseNotes, renderPage, renderPlots, renderReadme, type Sources } from './markdown.ts'
 import { parseReport, type Report } from './report.ts'
-import { withCpuFigures, withSizingTable } from './sessions/sizing.ts'
+import { withSizingTable } from './sessions/sizing.ts'
 
 /** Where the committed reports are. */
 export const RESULTS: string = fileURLToPath(new URL('../results/', import.meta.url))
@@ -45,7 +46,8 @@ export async function render(): Promise<Map<string, string>> {
   const sessions = reports.find(({ bench }) => bench === 'sessions')?.rows ?? []
   const [choosing, front] = [join(DOCS, 'choosing.md'), join(DOCS, '../README.md')]
   files.set(choosing, withSizingTable(await readFile(choosing, 'utf8'), sessions))
-  files.set(front, withCpuFigures(await readFile(front, 'utf8'), sessions))
+  const template = sources(dirname(front)).notes.get('front page') ?? ''
+  files.set(front, withPerformance(await readFile(front, 'utf8'), template, reports))
   return files
 }
 

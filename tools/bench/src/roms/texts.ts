@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the pages say about `npm run bench:roms`.
 
-import type { BenchText } from '../markdown.ts'
+import type { BenchText, Headline } from '../markdown.ts'
+
+export const ROMS_HEADLINES: readonly Headline[] = [
+  { bench: 'roms', row: 'key ours', label: 'From a key press until the browser has the picture' },
+  { bench: 'roms', row: 'key no-run-ahead', label: 'The same without run-ahead' },
+  { bench: 'roms', row: 'key plain', label: 'The same in RetroArch alone, until its X server has the picture' },
+  { bench: 'roms', row: 'refresh-wait ours', label: 'A streamed frame then waits for the screen’s refresh' },
+]
 
 export const ROMS_TEXT: BenchText = {
   bench: 'roms',

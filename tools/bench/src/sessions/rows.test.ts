@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sessionRows } from './rows.ts'
-import { withCpuFigures, withSizingTable } from './sizing.ts'
+import { withSizingTable } from './sizing.ts'
 
 const ours = { cpuPercent: 35, fps: 35, kbps: 3_000, memoryMib: 200, unwatchedPercent: 10 }
 const rows = sessionRows('doom', [{ ours, released: { ...ours, cpuPercent: 100, fps: 25, unwatchedPercent: 20 } }])
@@ -17,7 +17,6 @@ test('compares CPU time for each frame, so that lost frames are no saving', () =
 test("replaces a page's figures by ours, and keeps its text", () => {
   const page = withSizingTable('A\n\n| game | cores used |\n|---|---|\n| old | 9 |\n\nB\n', rows)
   assert.deepEqual(page.split('\n').slice(4), ['| Doom, as `npm start` runs it | 0.35 | 200 | 35 | 3.0 |', '', 'B', ''])
-  assert.equal(withCpuFigures('- 140 % of one core for Doom', rows), '- 35 % of one core for Doom')
 })
 
 test('the sizing table gives no bitrate for a game that showed a still image', () => {

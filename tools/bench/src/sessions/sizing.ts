@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the figures of `bench:sessions` into the two hand-written pages that show some. Pure.
+// Writes the figures of `bench:sessions` into the sizing table of docs/choosing.md. Pure.
 
 import type { Report } from '../report.ts'
 
@@ -34,11 +34,4 @@ export function withSizingTable(page: string, rows: Rows): string {
     return `| ${cells.join(' | ')} |\n`
   })
   return page.replace(/^\| game \| cores used .*\n(\|.*\n)*/m, () => HEAD + lines.join(''))
-}
-
-/** README.md with its two CPU figures replaced. */
-export function withCpuFigures(page: string, rows: Rows): string {
-  return page
-    .replace(/\d+(?= % of one core for Doom)/, (old) => figure(rows, 'cpu doom') ?? old)
-    .replace(/\d+(?= % for a Game Boy ROM)/, (old) => figure(rows, 'cpu rom') ?? old)
 }

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the section Performance of the project's README.md, from a text with placeholders for recorded figures. Pure.
+
+import type { Report } from './report.ts'
+import { significant } from './stats.ts'
+
+/** `{rooms: cpu ours}` stands for the median of that row, and `{rooms: CPU}` for the CPU that the bench ran on. */
+const PLACEHOLDER = /\{([\w-]+): ([^}]+)\}/g
+const SECTION = /(?<=^## Performance\n\n).*?(?=\n\n## )/ms
+
+/** The reports that `template` quotes. */
+export function quotedReports(template: string, reports: readonly Report[]): Report[] {
+  const benches = new Set([...template.matchAll(PLACEHOLDER)].map(([, bench]) => bench))
+  return reports.filter(({ bench }) => benches.has(bench))
+}
+
+/**
+ * Returns `page` with `template` as its section Performance.
+ * @throws {RangeError} if a figure is not recorded
+ */
+export function withPerformance(page: string, template: string, reports: readonly Report[]): string {
+  const filled = template.replaceAll(PLACEHOLDER, (placeholder, bench: string, name: string) => {
+    const report = reports.find((one) => one.bench === bench)
+    if (report !== undefined && name === 'CPU') return report.machine.cpu
+    const row = report?.rows.find((one) => one.name === name)
+    const value = row?.value ?? row?.p50
+    if (value === undefined) throw new RangeError(`README.md quotes ${placeholder}, which is not recorded`)
+    return value < 10 ? String(significant(value, 2)) : value.toFixed(0)
+  })
+  return page.replace(SECTION, () => filled)
+}
