@@ -6,10 +6,10 @@ import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { BENCH_TEXTS, HEADLINES } from './bench-texts.ts'
-import { withPerformance } from './front-page.ts'
 import { parseNotes, renderPage, renderPlots, renderReadme, type Sources } from './markdown.ts'
 import { parseReport, type Report } from './report.ts'
 import { withSizingTable } from './sessions/sizing.ts'
+import { withPerformance } from './support/front-page.ts'
 
 /** Where the committed reports are. */
 export const RESULTS: string = fileURLToPath(new URL('../results/', import.meta.url))

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
 import { quotedReports, withPerformance } from './front-page.ts'
-import { parseNotes } from './markdown.ts'
-import { readReports, RESULTS } from './render.ts'
-import { distributionRow, type Report, valueRow } from './report.ts'
+import { parseNotes } from '../markdown.ts'
+import { readReports, RESULTS } from '../render.ts'
+import { distributionRow, type Report, valueRow } from '../report.ts'
 
 const PAGE = '# A\n\n## Performance\n\nold\n\n- figures\n\n## B\n\nb\n\n## C\n'
 const report: Report = {
@@ -31,7 +31,7 @@ test('names a figure that is not recorded', () => {
 })
 
 test("the README's figures come from one commit on one machine", async () => {
-  const notes = parseNotes(await readFile(new URL('../notes.md', import.meta.url), 'utf8'))
+  const notes = parseNotes(await readFile(new URL('../../notes.md', import.meta.url), 'utf8'))
   const quoted = quotedReports(notes.get('front page') ?? '', await readReports(RESULTS))
   const origins = new Set(quoted.map(({ commit, machine }) => `${commit} on ${machine.cores} cores of ${machine.cpu}`))
   assert.ok(quoted.length > 1)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the section Performance of the project's README.md, from a text with placeholders for recorded figures. Pure.
 
-import type { Report } from './report.ts'
-import { significant } from './stats.ts'
+import type { Report } from '../report.ts'
+import { significant } from '../stats.ts'
 
 /** `{rooms: cpu ours}` stands for the median of that row, and `{rooms: CPU}` for the CPU that the bench ran on. */
 const PLACEHOLDER = /\{([\w-]+): ([^}]+)\}/g
