@@ -12,6 +12,8 @@ const ROOM = 'fast'
 /** The short run sends frames of the same size at half the rate, which two shared cores can carry. */
 const [KBPS, FPS, SECONDS] = LONG ? [80_000, 120, 60] : [40_000, 60, 5]
 const MIN_SHARE = 0.95
+/** The relay defers a key frame request by up to 500 ms, even if an earlier key frame has served that receiver. */
+const JOIN_KEY_FRAMES_MS = 1_500
 
 type Stats = { atMs: number; framesEncoded: number; bytesEncoded: number; drops: { encoder: number; send: number } }
 
@@ -31,6 +33,7 @@ test(`${KBPS / 1_000} Mbit/s at ${FPS} frames a second reach three receivers wit
     stack.use(openReceiver({ url: relay.url, room: ROOM, role })),
   )
   for (const receiver of receivers) await receiver.playing()
+  await wait(JOIN_KEY_FRAMES_MS)
   const before = receivers.map(({ received }) => ({ ...received }))
   const sentBefore = await stats()
   await wait(SECONDS * 1_000)
