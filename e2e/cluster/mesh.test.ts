@@ -25,6 +25,28 @@ const DRAIN_SECONDS = 90
 /** Longest time without a new picture that is no fault, on a machine that is busy with all of it. */
 const MAX_BLACK_MS = 10_000
 
+/** What the pages did since the last measurement. It explains a pause, since the logs of replaced pods are gone. */
+const signalling: string[] = []
+
+async function openWatchedPage({ browser }: ViewerPlace, name: string, link: string): Promise<Page> {
+  const page = await openPage(browser, 'about:blank')
+  page.on('websocket', (socket) => {
+    const note = (what: string): number =>
+      signalling.push(`${Math.round(performance.now())} ms ${name} ${new URL(socket.url()).host} ${what}`)
+    const noteMessage = ({ payload }: { payload: string | Buffer }): void => {
+      const { type = '', code, state, reason, url } = JSON.parse(String(payload)) as Partial<Record<string, string>>
+      if (/^(hello|welcome|migrate|offer|answer|restart|room-state|error)$/.test(type))
+        note([type, code, state, reason, url].filter(Boolean).join(' '))
+    }
+    note('dialled')
+    socket.on('framesent', noteMessage)
+    socket.on('framereceived', noteMessage)
+    socket.on('close', () => note('closed'))
+  })
+  await page.goto(link)
+  return page
+}
+
 describe('a relay with several pods', () => {
   let suite: Suite
   let place: Place
@@ -79,8 +101,9 @@ describe('a relay with several pods', () => {
     for (const [name, page] of Object.entries({ player, spectator })) {
       const blackMs = Math.round(await longestPauseMs(page))
       console.log(`row: ${what} ${name} ${blackMs} ms`)
-      assert.ok(blackMs < MAX_BLACK_MS, `${name}: ${blackMs} ms without a picture`)
+      assert.ok(blackMs < MAX_BLACK_MS, `${name}: ${blackMs} ms without a picture\n${signalling.join('\n')}`)
     }
+    signalling.length = 0
   }
 
   step('shows a room on pods that do not carry it', async () => {
@@ -90,8 +113,8 @@ describe('a relay with several pods', () => {
     const [near, far] = pods.filter(({ name }) => name !== home).map(({ publicURL = '' }) => publicURL)
     const links = await linksOf(suite, NAMESPACE, ROOM)
     const linkAt = (link: string, origin = ''): string => link.replace(new URL(link).origin, origin)
-    player = await openPage(viewers.browser, linkAt(links.player, near))
-    spectator = await openPage(viewers.browser, linkAt(links.spectator, far))
+    player = await openWatchedPage(viewers, 'player', linkAt(links.player, near))
+    spectator = await openWatchedPage(viewers, 'spectator', linkAt(links.spectator, far))
     await playsOn()
     assert.equal(await carrier(), home)
     await Promise.all([longestPauseMs(player), longestPauseMs(spectator)])
