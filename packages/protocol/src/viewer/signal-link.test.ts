@@ -62,6 +62,7 @@ test('who comes to another relay before the room does is told to wait only if th
 
 function joinedAt(url: string) {
   const sockets: SignalSocket[] = []
+  const dialled: string[] = []
   const hellos: { originOnly?: boolean }[] = []
   const nothing = (): void => undefined
   const send = (text: string): number => hellos.push(JSON.parse(text) as object)
@@ -75,8 +76,11 @@ function joinedAt(url: string) {
     },
     {
       relay: url,
-      open: () => {
-        sockets.push({ readyState: 1, onopen: null, onmessage: null, onclose: null, send, close: nothing })
+      open: (address) => {
+        const host = /\/\/(\w+)/.exec(address)?.[1] ?? ''
+        dialled.push(host)
+        const readyState = host === 'silent' ? 0 : 1
+        sockets.push({ readyState, onopen: null, onmessage: null, onclose: null, send, close: nothing })
         return sockets.at(-1) as SignalSocket
       },
       whyClosed: async () => undefined,
@@ -85,7 +89,7 @@ function joinedAt(url: string) {
   const hear = (message: RelayToViewer): void => sockets.at(-1)?.onmessage?.({ data: JSON.stringify(message) })
   link.start()
   hear(WELCOME)
-  return { link, sockets, hellos, hear }
+  return { link, sockets, dialled, hellos, hear }
 }
 
 const SHARED = 'http://play.example'
@@ -152,4 +156,47 @@ test('a viewer that has moved gives way to another tab at once', (t) => {
   hear(WELCOME)
   hear(SUPERSEDED)
   assert.equal(link.connection.kind, 'refused')
+})
+
+test('dials the next relay after two seconds if the lost one drops packets, and waits longer in the second round', (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] })
+  let nowMs = 0
+  t.mock.method(performance, 'now', () => nowMs)
+  const { link, sockets, dialled, hear } = joinedAt('http://first.example')
+  hear({ type: 'relays', urls: ['http://second.example'] })
+  nowMs = 60_000
+  sockets[0]?.onclose?.()
+  t.mock.timers.tick(1_999)
+  assert.deepEqual(dialled, ['first', 'first'])
+  t.mock.timers.tick(1)
+  assert.deepEqual(dialled, ['first', 'first', 'second'])
+
+  t.mock.timers.tick(2_000)
+  link.retryNow()
+  t.mock.timers.tick(7_999)
+  assert.deepEqual([dialled.slice(3), link.connection.kind], [['first'], 'dialing'])
+})
+
+test('waits eight seconds for the welcome of a relay that has accepted the socket, and for the only relay', (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] })
+  let nowMs = 0
+  t.mock.method(performance, 'now', () => nowMs)
+  const [several, single] = [joinedAt('http://first.example'), joinedAt('http://first.example')]
+  several.hear({ type: 'relays', urls: ['http://second.example'] })
+  nowMs = 60_000
+  for (const { sockets } of [several, single]) sockets[0]?.onclose?.()
+  several.sockets[1]?.onopen?.()
+  t.mock.timers.tick(7_999)
+  for (const { link, dialled } of [several, single])
+    assert.deepEqual([dialled, link.connection.kind], [['first', 'first'], 'dialing'])
+  t.mock.timers.tick(1)
+  assert.deepEqual([several.dialled.at(-1), single.link.connection.kind], ['second', 'waiting'])
+})
+
+test('follows a second `migrate` if the socket for the first one never opened', (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] })
+  const { dialled, sockets } = joinedAt('http://first.example')
+  for (const host of ['silent', 'second', 'third'])
+    sockets[0]?.onmessage?.({ data: JSON.stringify({ type: 'migrate', url: `http://${host}.example` }) })
+  assert.deepEqual(dialled, ['first', 'silent', 'second'])
 })

@@ -48,6 +48,8 @@ export interface SignalPlatform {
 
 /** A dial that has not been welcomed by then is given up. */
 const WELCOME_TIMEOUT_MS = 8_000
+/** Each of several relays first gets only this long to accept the socket: a lost pod's address may drop all packets. */
+const FIRST_OPEN_TIMEOUT_MS = 2_000
 /** The page's own heartbeat; a line on which this many answers are missing is dead even if TCP does not know it yet. */
 const PING_MS = 2_000
 const MISSED_PONGS = 3
@@ -150,8 +152,10 @@ export class SignalLink {
     this.#relay = this.#relays[Math.max(0, attempt - 1) % this.#relays.length] ?? this.#platform.relay
     const socket = this.#platform.open(signalUrl(this.#relay))
     this.#socket = socket
-    this.#timer = setTimeout(() => this.#lost(), WELCOME_TIMEOUT_MS)
+    const isFirstRound = this.#relays.length > 1 && attempt <= this.#relays.length
+    this.#giveUpAfter(isFirstRound ? FIRST_OPEN_TIMEOUT_MS : WELCOME_TIMEOUT_MS)
     socket.onopen = () => {
+      this.#giveUpAfter(WELCOME_TIMEOUT_MS)
       socket.onclose = () => this.#lost()
       this.#sendHello(socket, false)
     }
@@ -160,6 +164,11 @@ export class SignalLink {
       this.#lost()
       if (attempt > 0) void this.#explain()
     }
+  }
+
+  #giveUpAfter(ms: number): void {
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.#lost(), ms)
   }
 
   /** A browser does not say why a socket stays closed: the relay does, where a request gets through to it. */
@@ -177,7 +186,13 @@ export class SignalLink {
   #migrate(relay: string, originOnly: boolean): void {
     // One URL may lead to several relays, but also back to the one that has just sent us away.
     const isLoop = relay === this.#relay && performance.now() - this.#movedAtMs < LEAVE_MS
-    if (originOnly || !isLoop) this.#join(relay, originOnly ? ORIGIN_DIALS : 0)
+    if (isLoop && !originOnly) return
+    // A relay repeats `migrate` after some seconds. A socket that is not open by then must not block the new attempt.
+    if (this.#next !== undefined && this.#next.readyState !== OPEN) {
+      detach(this.#next)
+      this.#next = undefined
+    }
+    this.#join(relay, originOnly ? ORIGIN_DIALS : 0)
   }
 
   /**
