@@ -228,6 +228,11 @@ test('the second GPU is named in the whole path', () => {
   assert.match(launch, /cudaupload cuda-device-id=1 ! nvautogpuh264enc cuda-device-id=1 /)
 })
 
+test('sound of a low bitrate gets the full complexity of Opus', () => {
+  const audio = { server: '', device: 'nestri.monitor', maxBitrateKbps: 128, rateControl: 'cbr', channels: 2 } as const
+  assert.match(describeAudio({ ...audio, bitrateKbps: 64 }).launch, / complexity=10 /)
+})
+
 test('sound is described for the sound server of a room and for the default one', (t) => {
   const room = { server: 'unix:/run/room/pulse', device: 'nestri.monitor' }
   matchesGolden(t, 'audio', {

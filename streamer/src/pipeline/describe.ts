@@ -247,7 +247,8 @@ const OPUS_MAX_KBPS = 650
 /** Sound that the capture can hold while its thread waits for the CPU. It adds no delay. */
 const CAPTURE_BUFFER_MS = 140
 /** From 7 on, Opus analyses the sound's tonality. That is a large part of its CPU time, and matters only at low bitrates. */
-const OPUS_COMPLEXITY = 5
+const OPUS_COMPLEXITY = { low: 5, full: 10 }
+const OPUS_LOW_COMPLEXITY_MIN_KBPS = 96
 /** Front left and right, centre, LFE, rear left and right. */
 const SURROUND_MASK = '(bitmask)0x3f'
 /** Any number will do: it only has to differ from the random SSRCs of the same connection. */
@@ -267,7 +268,7 @@ const DOWNMIX = [
 export function describeAudio(audio: AudioSettings): NativeAudio {
   const { server, device, channels, frameMs = OPUS_FRAME_MS } = audio
   const isSurround = channels === SURROUND_OPUS.channels
-  // There is no queue, because its thread would wake for each packet. Nothing behind the capture blocks.
+  // There is no queue, because its thread would wake for each packet. The capture's buffer covers short waits.
   const capture = [
     [
       'pulsesrc client-name=nestri',
@@ -319,8 +320,9 @@ function opusText(
 ): string {
   // Opus has no peak bitrate, but a largest packet.
   const packetBytes = Math.ceil((Math.min(maxBitrateKbps, OPUS_MAX_KBPS) * frameMs) / 8)
+  const complexity = bitrateKbps >= OPUS_LOW_COMPLEXITY_MIN_KBPS ? OPUS_COMPLEXITY.low : OPUS_COMPLEXITY.full
   return [
-    `opusenc audio-type=restricted-lowdelay complexity=${OPUS_COMPLEXITY} frame-size=${frameMs} bitrate=${bitrateKbps * 1000}`,
+    `opusenc audio-type=restricted-lowdelay complexity=${complexity} frame-size=${frameMs} bitrate=${bitrateKbps * 1000}`,
     rateControl === 'cbr' ? 'bitrate-type=cbr' : `bitrate-type=vbr max-payload-size=${packetBytes}`,
     `! rtpopuspay ${payloaderProperty} pt=${OPUS.payloadType} mtu=${MTU_BYTES}`,
   ].join(' ')
