@@ -9,7 +9,7 @@ import { BENCH_TEXTS, HEADLINES } from './bench-texts.ts'
 import { parseNotes, renderPage, renderPlots, renderReadme, type Sources } from './markdown.ts'
 import { parseReport, type Report } from './report.ts'
 import { withSizingTable } from './sessions/sizing.ts'
-import { withPerformance } from './support/front-page.ts'
+import { isOneRecording, withPerformance } from './support/front-page.ts'
 
 /** Where the committed reports are. */
 export const RESULTS: string = fileURLToPath(new URL('../results/', import.meta.url))
@@ -47,7 +47,9 @@ export async function render(): Promise<Map<string, string>> {
   const [choosing, front] = [join(DOCS, 'choosing.md'), join(DOCS, '../README.md')]
   files.set(choosing, withSizingTable(await readFile(choosing, 'utf8'), sessions))
   const template = sources(dirname(front)).notes.get('front page') ?? ''
-  files.set(front, withPerformance(await readFile(front, 'utf8'), template, reports))
+  // The README says that its figures are one recording, so it keeps them until `npm run bench -- --readme` has run.
+  if (isOneRecording(template, reports))
+    files.set(front, withPerformance(await readFile(front, 'utf8'), template, reports))
   return files
 }
 

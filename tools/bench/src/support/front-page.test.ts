@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
-import { quotedReports, withPerformance } from './front-page.ts'
-import { parseNotes } from '../markdown.ts'
-import { readReports, RESULTS } from '../render.ts'
+import { isOneRecording, withPerformance } from './front-page.ts'
 import { distributionRow, type Report, valueRow } from '../report.ts'
 
 const PAGE = '# A\n\n## Performance\n\nold\n\n- figures\n\n## B\n\nb\n\n## C\n'
@@ -30,10 +27,12 @@ test('names a figure that is not recorded', () => {
   assert.throws(() => withPerformance(PAGE, '{roms: memory}', [report]), /\{roms: memory\}, which is not recorded/)
 })
 
-test("the README's figures come from one commit on one machine", async () => {
-  const notes = parseNotes(await readFile(new URL('../../notes.md', import.meta.url), 'utf8'))
-  const quoted = quotedReports(notes.get('front page') ?? '', await readReports(RESULTS))
-  const origins = new Set(quoted.map(({ commit, machine }) => `${commit} on ${machine.cores} cores of ${machine.cpu}`))
-  assert.ok(quoted.length > 1)
-  assert.match([...origins].join('\n'), /^[\da-f]+ on .*$/, 'run npm run bench -- --readme without uncommitted changes')
+test('figures of two commits, of two machines or of changed sources are not one recording', () => {
+  const { machine } = report
+  const first = { ...report, commit: 'abc1' }
+  const isOneWith = (other: Partial<Report>) =>
+    isOneRecording('{roms: key} {peers: key}', [first, { ...first, bench: 'peers', ...other }])
+  const others = [{}, { commit: 'abc2' }, { machine: { ...machine, cpu: '6502' } }]
+  assert.deepEqual(others.map(isOneWith), [true, false, false])
+  assert.equal(isOneRecording('{roms: key}', [{ ...first, commit: 'abc1+changes' }]), false)
 })

@@ -9,9 +9,16 @@ const PLACEHOLDER = /\{([\w-]+): ([^}]+)\}/g
 const SECTION = /(?<=^## Performance\n\n).*?(?=\n\n## )/ms
 
 /** The reports that `template` quotes. */
-export function quotedReports(template: string, reports: readonly Report[]): Report[] {
+function quotedReports(template: string, reports: readonly Report[]): Report[] {
   const benches = new Set([...template.matchAll(PLACEHOLDER)].map(([, bench]) => bench))
   return reports.filter(({ bench }) => benches.has(bench))
+}
+
+/** Whether the reports that `template` quotes were recorded at one commit, without changes, on one machine. */
+export function isOneRecording(template: string, reports: readonly Report[]): boolean {
+  const quoted = quotedReports(template, reports)
+  const origins = new Set(quoted.map(({ commit, machine }) => `${commit} ${machine.cores} ${machine.cpu}`))
+  return origins.size === 1 && quoted.every(({ commit }) => /^[\da-f]+$/.test(commit))
 }
 
 /**
