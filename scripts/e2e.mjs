@@ -10,7 +10,7 @@ import { node24, root } from './setup/paths.mjs'
 import { affectedBy, changedOrExit, omissions } from './test/changed.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 import { narrow } from './test/select.mjs'
-import { isLeftOver, runsInCi } from './test/slow.mjs'
+import { FROM_REGISTRY, isLeftOver, runsInCi } from './test/slow.mjs'
 import { filesOfTier, filesWith, rowOf } from './test/table.mjs'
 
 const MINUTE_MS = 60_000
@@ -35,8 +35,6 @@ const ALONE = ['failures', 'gpu', 'library', 'uninstall', 'upgrade']
 const LAST = ['rights']
 /** Build much, and leave the cluster changed: they run only by name, as `npm run verify:long` does it. */
 const named = journeysWith({ isNamed: true })
-/** Pull their images from a registry, after which the node no longer starts them under their preloaded names. */
-const FROM_REGISTRY = ['install', 'upgrade-page']
 const sharing = found.filter((name) => ![...FIRST, ...ALONE, ...LAST, ...named, ...FROM_REGISTRY].includes(name))
 const usual = [...FIRST, ...sharing, ...ALONE, ...LAST]
 const journeys = [...usual, ...named, ...FROM_REGISTRY]
@@ -58,7 +56,8 @@ change the node, so they need KUBECONFIG unset.
 --changed [REV] run only the tests that changes since REV can affect (default: origin/main)
 --slow          with --changed: also run the slow tests
 --ci            leave out the slow tests, as CI does
---beyond-ci     run the journeys, and of the other files those that CI and the other parts of verify:long do not cover
+--beyond-ci     run the journeys except install and upgrade-page, and the other files that CI and the other parts of
+                verify:long do not cover
 --also JOURNEY  add journeys that otherwise run only by name
 --name NAME     the cluster's name (default e2e)
 --keep          keep the cluster at the end, for the next run
@@ -111,10 +110,10 @@ function withChanges(options) {
   return { ...options, ci: !slow, selects: affectedBy(changed, { slow }), notes: omissions(changed, { slow }) }
 }
 
-function phasesFor({ name, keep, long, files, also }) {
+function phasesFor({ name, keep, long, files, also, 'beyond-ci': isBeyondCi }) {
   const suite = process.env.NESTRI_E2E_SUITE
   const isDisposable = !keep && !process.env.KUBECONFIG
-  const byDefault = [...usual, ...(isDisposable ? FROM_REGISTRY : [])].map(fileOf)
+  const byDefault = [...usual, ...(isDisposable && !isBeyondCi ? FROM_REGISTRY : [])].map(fileOf)
   const chosen = [...(files.length === 0 ? byDefault : files), ...also]
   const run = (name, what, group, fileDeadlineMs = 6 * MINUTE_MS) => ({
     name,

@@ -5,7 +5,7 @@
 import { basename } from 'node:path'
 import { parts } from './long-parts.mjs'
 import { journeys, program } from './part.mjs'
-import { isLeftOver, runsInRelease } from './slow.mjs'
+import { FROM_REGISTRY, isLeftOver, runsInRelease } from './slow.mjs'
 import { rowOf } from './table.mjs'
 
 /** @typedef {import('./part.mjs').Part} Part */
@@ -65,7 +65,8 @@ export function partsOfLevel(level) {
  * @param {string} file
  */
 function runsBeyondCi(file) {
-  return rowOf(file)?.tier === 'cluster' || isLeftOver(file)
+  if (rowOf(file)?.tier !== 'cluster') return isLeftOver(file)
+  return !FROM_REGISTRY.includes(basename(file, '.test.ts'))
 }
 
 /**

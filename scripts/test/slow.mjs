@@ -26,6 +26,12 @@ export function runsInCi(file) {
   return SLOW[file] !== ALL
 }
 
+/**
+ * Journeys that pull their images from a registry, after which the node no longer starts them under their preloaded names.
+ * They run after the check of the operator's rights, so `--beyond-ci` need not repeat them.
+ */
+export const FROM_REGISTRY = ['install', 'upgrade-page']
+
 /** Is 1 during the level release, also in the programs that its parts start. */
 export const RELEASE_VARIABLE = 'NESTRI_TEST_RELEASE'
 
