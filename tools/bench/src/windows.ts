@@ -3,7 +3,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { addLargeGameData, setUpRelease } from '@nestri/e2e'
+import { addLargeGameData } from '@nestri/e2e'
 import { newFriend, type Site, type Suite } from '@nestri/e2e/library'
 import * as pc from '@nestri/e2e/pc'
 import type { Page } from 'playwright-core'
@@ -11,7 +11,7 @@ import { readOptions, wants } from './options.ts'
 import { type Row, valueRow } from './report.ts'
 import { launcherOf } from './sessions/games.ts'
 import { comparePairs, type Times } from './starts/pairs.ts'
-import { LAST_RELEASE, rootOf } from './support/checkout.ts'
+import { LAST_RELEASE, setUpLastRelease } from './support/checkout.ts'
 import { progress, runBench } from './support/run-bench.ts'
 import { withCluster } from './support/with-cluster.ts'
 
@@ -77,7 +77,7 @@ async function onMachine(): Promise<Row[]> {
 }
 
 async function besideRelease(): Promise<Row[]> {
-  const releaseRoot = rootOf(setUpRelease(LAST_RELEASE, 'start'))
+  const releaseRoot = setUpLastRelease()
   await using system = await pc.openDebian13(64)
   await using ours = await pc.openPcLibrary(system, fill)
   await using released = await pc.openPcLibrary(

@@ -2,7 +2,7 @@
 // `npm run bench:roms`: how soon a streamed ROM answers and what it costs, in turns with a release and with plain RetroArch.
 
 import { setTimeout as wait } from 'node:timers/promises'
-import { putFile, scrollingLaggingRom, setUpRelease, SMALL_WINDOW } from '@nestri/e2e'
+import { putFile, scrollingLaggingRom, SMALL_WINDOW } from '@nestri/e2e'
 import { command, type MachineSite, openMachineSite, pressPlay, showsGame, signIn, until } from '@nestri/e2e/library'
 import { RUN_AHEAD_VARIABLE } from '@nestri/protocol'
 import type { Page } from 'playwright-core'
@@ -10,7 +10,7 @@ import { readOptions } from '../options.ts'
 import { type Row, valueRow } from '../report.ts'
 import { measurePlayed } from '../sessions/cost.ts'
 import { launcherOf, ROM_FILE, shareRom } from '../sessions/games.ts'
-import { LAST_RELEASE as RELEASE, rootOf } from '../support/checkout.ts'
+import { LAST_RELEASE as RELEASE, setUpLastRelease } from '../support/checkout.ts'
 import { progress, runBench } from '../support/run-bench.ts'
 import { measurePlain, measureStreamed } from './key-to-picture.ts'
 
@@ -76,7 +76,7 @@ function rowsOf(turns: ReadonlyMap<string, readonly Turn[]>): Row[] {
 
 await runBench('roms', options, async () => {
   await using stack = new AsyncDisposableStack()
-  const releaseRoot = rootOf(setUpRelease(RELEASE, 'start'))
+  const releaseRoot = setUpLastRelease()
   const sides = Object.entries({
     ours: await openSide(stack, []),
     'no-run-ahead': await openSide(stack, ['env', `${RUN_AHEAD_VARIABLE}=0`]),

@@ -3,13 +3,13 @@
 
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
-import { putFile, ROOT, setUpRelease } from '@nestri/e2e'
+import { putFile, ROOT } from '@nestri/e2e'
 import { openMachineSite, openSideBySide, scrollingRom, type Suite } from '@nestri/e2e/library'
 import { openTestGpu } from '@nestri/gpu-drivers'
 import type { BenchOptions } from '../options.ts'
 import type { Row } from '../report.ts'
 import { launcherOf, ROM_FILE, shareRom } from '../sessions/games.ts'
-import { LAST_RELEASE, rootOf } from '../support/checkout.ts'
+import { LAST_RELEASE, setUpLastRelease } from '../support/checkout.ts'
 import { progress } from '../support/run-bench.ts'
 import { comparePairs } from './pairs.ts'
 import { Player, TITLES } from './play.ts'
@@ -36,7 +36,7 @@ export async function openOnMachine(
 
 export async function playOnMachine({ starts }: BenchOptions): Promise<Row[]> {
   await using stack = new AsyncDisposableStack()
-  const releaseRoot = rootOf(setUpRelease(LAST_RELEASE, 'start'))
+  const releaseRoot = setUpLastRelease()
   const players = [await openOnMachine(ROOT, stack), await openOnMachine(releaseRoot, stack)] as const
   return await compare(players, starts, 0.7)
 }
@@ -45,7 +45,7 @@ export async function playOnMachine({ starts }: BenchOptions): Promise<Row[]> {
 export async function playOnCard({ starts }: BenchOptions): Promise<Row[]> {
   await using stack = new AsyncDisposableStack()
   const { withCards } = stack.use(await openTestGpu(['nvidia']))
-  const releaseRoot = rootOf(setUpRelease(LAST_RELEASE, 'start'))
+  const releaseRoot = setUpLastRelease()
   const players = [
     await openOnMachine(ROOT, stack, [], withCards),
     await openOnMachine(releaseRoot, stack, [], withCards),
