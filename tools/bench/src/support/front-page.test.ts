@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
-import { isOneRecording, withPerformance } from './front-page.ts'
+import { isOneRecording, quotedReports, withPerformance } from './front-page.ts'
+import { parseNotes } from '../markdown.ts'
+import { readReports, RESULTS } from '../render.ts'
 import { distributionRow, type Report, valueRow } from '../report.ts'
 
 const PAGE = '# A\n\n## Performance\n\nold\n\n- figures\n\n## B\n\nb\n\n## C\n'
@@ -35,4 +38,12 @@ test('figures of two commits, of two machines or of changed sources are not one 
   const others = [{}, { commit: 'abc2' }, { machine: { ...machine, cpu: '6502' } }]
   assert.deepEqual(others.map(isOneWith), [true, false, false])
   assert.equal(isOneRecording('{roms: key}', [{ ...first, commit: 'abc1+changes' }]), false)
+})
+
+test("the README's figures come from one commit on one machine", async () => {
+  const template =
+    parseNotes(await readFile(new URL('../../notes.md', import.meta.url), 'utf8')).get('front page') ?? ''
+  const reports = await readReports(RESULTS)
+  assert.ok(quotedReports(template, reports).length > 1)
+  assert.ok(isOneRecording(template, reports), 'run npm run bench -- --readme without uncommitted changes')
 })

@@ -9,7 +9,7 @@ const PLACEHOLDER = /\{([\w-]+): ([^}]+)\}/g
 const SECTION = /(?<=^## Performance\n\n).*?(?=\n\n## )/ms
 
 /** The reports that `template` quotes. */
-function quotedReports(template: string, reports: readonly Report[]): Report[] {
+export function quotedReports(template: string, reports: readonly Report[]): Report[] {
   const benches = new Set([...template.matchAll(PLACEHOLDER)].map(([, bench]) => bench))
   return reports.filter(({ bench }) => benches.has(bench))
 }
