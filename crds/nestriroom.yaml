@@ -140,6 +140,14 @@ spec:
                   message: storage.saves.existingClaim needs storage.saves.enabled
                   fieldPath: .storage.saves.existingClaim
                   reason: FieldValueForbidden
+                - rule: '!has(self.storage.library.image) || (self.storage.library.existingClaim == '''' && self.storage.library.readOnly)'
+                  message: storage.library.image is read-only, and takes the place of a games volume; leave existingClaim and readOnly out
+                  fieldPath: .storage.library.image
+                  reason: FieldValueForbidden
+                - rule: '!has(self.storage.library.image) || !has(self.storage.folders) || size(self.storage.folders) == 0'
+                  message: a game sees all of storage.library.image; leave storage.folders out
+                  fieldPath: .storage.folders
+                  reason: FieldValueForbidden
                 - rule: '!has(self.storage.home) || self.storage.saves.existingClaim == '''''
                   message: storage.home takes the place of the room's own saves; leave storage.saves.existingClaim out, or storage.home
                   fieldPath: .storage.saves.existingClaim
@@ -161,6 +169,11 @@ spec:
                   type: boolean
                   default: false
                   description: True ends the runner and keeps the saved games; false starts it again.
+                ttlSecondsAfterSuspended:
+                  type: integer
+                  format: int32
+                  minimum: 60
+                  description: The operator deletes the room once it has been suspended for this long, and its links stay invalid for a later room of the same name. Retained saved games stay. It needs operator.deleteExpiredRooms in the chart.
                 flavor:
                   type: string
                   enum: [demo, custom, steam, heroic, lutris, retroarch, windows]
@@ -741,6 +754,34 @@ spec:
                             pattern: ^~?/[^\x00-\x1f]*$
                             description: An absolute path, or one that starts with ~/ for your home directory.
                           readOnly: {type: boolean, default: true, description: "Whether the game can only read it."}
+                    files:
+                      type: array
+                      maxItems: 16
+                      description: Keys of ConfigMaps and Secrets of the namespace, as read-only files in /etc/game. Players may be able to read them. Those of the operator and the chart are refused. Not possible without a cluster.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [name]
+                      items:
+                        type: object
+                        required: [name]
+                        x-kubernetes-validations:
+                          - rule: has(self.configMapKeyRef) != has(self.secretKeyRef)
+                            message: a file needs either configMapKeyRef or secretKeyRef
+                        properties:
+                          name: {type: string, maxLength: 253, pattern: '^\.?[A-Za-z0-9_][-._A-Za-z0-9 ]*$', description: "Name of the file."}
+                          configMapKeyRef:
+                            type: object
+                            required: [name, key]
+                            description: A key of a ConfigMap.
+                            properties:
+                              name: {type: string, maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$', description: "Name of the ConfigMap."}
+                              key: {type: string, maxLength: 253, pattern: '^[-._a-zA-Z0-9]+$', description: "Key in it."}
+                          secretKeyRef:
+                            type: object
+                            required: [name, key]
+                            description: A key of a Secret.
+                            properties:
+                              name: {type: string, maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$', description: "Name of the Secret."}
+                              key: {type: string, maxLength: 253, pattern: '^[-._a-zA-Z0-9]+$', description: "Key in it."}
                     saves:
                       type: object
                       default: {}
@@ -782,9 +823,14 @@ spec:
                     library:
                       type: object
                       default: {}
-                      description: The games volume, with installed games that rooms share.
+                      description: The games volume, with installed games that rooms share, or an image with one game's files.
                       properties:
                         existingClaim: {type: string, maxLength: 253, default: "", description: "PersistentVolumeClaim with the files. Empty mounts none."}
+                        image:
+                          type: string
+                          maxLength: 512
+                          pattern: ^[A-Za-z0-9\[][!-~]*$
+                          description: Container image with the game's files, as nestri push makes it, in place of existingClaim. Each new runner pulls it, with runner.imagePullSecrets. It needs Kubernetes 1.35, or the feature gate ImageVolume. Not possible without a cluster.
                         mirrorMiB:
                           type: integer
                           format: int32
@@ -1011,6 +1057,12 @@ spec:
                     uid: {type: string, maxLength: 64, description: "Its uid; tells it from an earlier pod of the same name."}
                 nodeName: {type: string, maxLength: 253, description: "Node of the runner."}
                 imageDigest: {type: string, maxLength: 200, description: "Digest of the image that the runner's container was started from."}
+                gameImage:
+                  type: object
+                  description: The build of the game that the session's last runner got from storage.library.image.
+                  properties:
+                    reference: {type: string, maxLength: 512, description: "The image as the runner's pod names it."}
+                    digest: {type: string, maxLength: 200, description: "Its digest, if the reference has one or the kubelet reports it."}
                 gpu:
                   type: object
                   description: The GPU that was asked for and how.

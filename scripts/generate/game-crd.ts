@@ -6,9 +6,18 @@ import type { Schema } from './crd.ts'
 
 const MARK = /^( *)# Generated from here on.*\n/m
 /** The library sets these. */
-const LEFT_OUT = ['replicas', 'suspend', 'relayRef', 'relaySelector', 'relayURL', 'relayTokenSecret', 'storage.home']
+const LEFT_OUT = [
+  'replicas',
+  'suspend',
+  'ttlSecondsAfterSuspended',
+  'relayRef',
+  'relaySelector',
+  'relayURL',
+  'relayTokenSecret',
+  'storage.home',
+]
 const DESCRIPTION =
-  "The spec of a NestriRoom, without suspend, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), input.keyboardLayout is that of the player's device, and a session has no saves volume of its own."
+  "The spec of a NestriRoom, without suspend, ttlSecondsAfterSuspended, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), input.keyboardLayout is that of the player's device, and a session has no saves volume of its own."
 
 export function withRoomSpec(gameCrd: string, room: Schema): string {
   const mark = MARK.exec(gameCrd)

@@ -8,6 +8,7 @@ import { gameRoomSpec, hasChosenCodec } from './graphics-choice.ts'
 import { withHardwareMode } from './hardware-mode.ts'
 import { sessionLayout, withDecodableCodec } from './session-device.ts'
 import { sessionVideo } from './session-video.ts'
+import { testerRoom } from './testers.ts'
 
 /** A room's time counts from its runner's start and the portal's from Ready. The portal, which warns, should be first. */
 const SLACK_SECONDS = 60
@@ -40,7 +41,7 @@ export function sessionSpec(
   const limits = [session.maxDurationSeconds, wish.seconds && wish.seconds + SLACK_SECONDS].filter(
     (seconds) => seconds > 0,
   )
-  return {
+  const room = {
     ...spec,
     ...matchedVideo(game, spec, wish, mostVideo),
     input: { ...input, keyboardLayout: sessionLayout(game, { ...spec, input }, wish.keyboardLayout) },
@@ -62,6 +63,7 @@ export function sessionSpec(
       ...(of === 'person' && { home: { ...volume, name: wish.home } }),
     },
   }
+  return wish.isTester ? testerRoom(room) : room
 }
 
 function matchedVideo(

@@ -116,7 +116,7 @@ spec:
                 # Generated from here on; do not edit.
                 room:
                   type: object
-                  description: The spec of a NestriRoom, without suspend, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), input.keyboardLayout is that of the player's device, and a session has no saves volume of its own.
+                  description: The spec of a NestriRoom, without suspend, ttlSecondsAfterSuspended, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), input.keyboardLayout is that of the player's device, and a session has no saves volume of its own.
                   x-kubernetes-validations:
                     - rule: self.flavor != 'custom' || self.capture == 'test' || size(self.runner.launchCommand) > 0
                       message: flavor custom needs runner.launchCommand
@@ -159,6 +159,14 @@ spec:
                     - rule: self.storage.saves.existingClaim == '' || self.storage.saves.enabled
                       message: storage.saves.existingClaim needs storage.saves.enabled
                       fieldPath: .storage.saves.existingClaim
+                      reason: FieldValueForbidden
+                    - rule: "!has(self.storage.library.image) || (self.storage.library.existingClaim == '' && self.storage.library.readOnly)"
+                      message: storage.library.image is read-only, and takes the place of a games volume; leave existingClaim and readOnly out
+                      fieldPath: .storage.library.image
+                      reason: FieldValueForbidden
+                    - rule: "!has(self.storage.library.image) || !has(self.storage.folders) || size(self.storage.folders) == 0"
+                      message: a game sees all of storage.library.image; leave storage.folders out
+                      fieldPath: .storage.folders
                       reason: FieldValueForbidden
                   properties:
                     flavor:
@@ -822,6 +830,60 @@ spec:
                                 type: boolean
                                 default: true
                                 description: Whether the game can only read it.
+                        files:
+                          type: array
+                          maxItems: 16
+                          description: Keys of ConfigMaps and Secrets of the namespace, as read-only files in /etc/game. Players may be able to read them. Those of the operator and the chart are refused. Not possible without a cluster.
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            required:
+                              - name
+                            x-kubernetes-validations:
+                              - rule: has(self.configMapKeyRef) != has(self.secretKeyRef)
+                                message: a file needs either configMapKeyRef or secretKeyRef
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 253
+                                pattern: ^\.?[A-Za-z0-9_][-._A-Za-z0-9 ]*$
+                                description: Name of the file.
+                              configMapKeyRef:
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                description: A key of a ConfigMap.
+                                properties:
+                                  name:
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    description: Name of the ConfigMap.
+                                  key:
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                                    description: Key in it.
+                              secretKeyRef:
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                description: A key of a Secret.
+                                properties:
+                                  name:
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    description: Name of the Secret.
+                                  key:
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                                    description: Key in it.
                         saves:
                           type: object
                           default: {}
@@ -859,13 +921,18 @@ spec:
                         library:
                           type: object
                           default: {}
-                          description: The games volume, with installed games that rooms share.
+                          description: The games volume, with installed games that rooms share, or an image with one game's files.
                           properties:
                             existingClaim:
                               type: string
                               maxLength: 253
                               default: ""
                               description: PersistentVolumeClaim with the files. Empty mounts none.
+                            image:
+                              type: string
+                              maxLength: 512
+                              pattern: ^[A-Za-z0-9\[][!-~]*$
+                              description: Container image with the game's files, as nestri push makes it, in place of existingClaim. Each new runner pulls it, with runner.imagePullSecrets. It needs Kubernetes 1.35, or the feature gate ImageVolume. Not possible without a cluster.
                             mirrorMiB:
                               type: integer
                               format: int32

@@ -125,7 +125,7 @@ export const operatorEnv = {
   userNamespaces: enumVariable({
     name: 'NESTRI_USER_NAMESPACES',
     description:
-      'Whether runner pods get their own user namespace (hostUsers: false). true: all. false: none. auto: those without a GPU and without an existingClaim, if every node that they may land on supports it.',
+      'Whether runner pods get their own user namespace (hostUsers: false). true: all. false: none. auto: those without a GPU, an existingClaim or an image of the game, if every node that they may land on supports it.',
     values: ['auto', 'true', 'false'],
     synonyms: { yes: 'true', on: 'true', y: 'true', 1: 'true', no: 'false', off: 'false', n: 'false', 0: 'false' },
     default: 'auto',
@@ -155,6 +155,11 @@ export const operatorEnv = {
   enforceSandbox: booleanVariable({
     name: 'NESTRI_ENFORCE_SANDBOX',
     description: 'Applies `sandbox.network` and `storage.folders` of every room, as if it had `sandbox.enforce`.',
+    default: false,
+  }),
+  deleteExpiredRooms: booleanVariable({
+    name: 'NESTRI_DELETE_EXPIRED_ROOMS',
+    description: 'Deletes rooms after their `ttlSecondsAfterSuspended`. The operator needs the right to do that.',
     default: false,
   }),
   roomClosedNetworks: listVariable({

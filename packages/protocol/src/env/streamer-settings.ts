@@ -65,7 +65,8 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     onExit: spec.runner.onExit,
     logGameOutput: spec.runner.logGameOutput ?? false,
     allowSandbox: spec.runner.allowSandbox,
-    libraryFolder: spec.storage.library.existingClaim === '' ? '' : spec.storage.library.mountPath,
+    libraryFolder:
+      (spec.storage.library.image ?? spec.storage.library.existingClaim) === '' ? '' : spec.storage.library.mountPath,
     acceptSteamLicense: spec.runner.acceptSteamLicense,
     capture: spec.capture,
     resolution,

@@ -92,6 +92,18 @@ export const libraryErrors = {
     status: 403,
     retry: false,
   },
+  ERR_TEST_LINK: {
+    message: 'this link has expired or was revoked',
+    hint: 'Ask whoever sent it for a new one.',
+    status: 403,
+    retry: false,
+  },
+  ERR_TEST_REFUSED: {
+    message: '{detail}',
+    hint: 'This attempt did not count against the link.',
+    status: 409,
+    retry: false,
+  },
   ERR_PHONE_CODE: {
     message: 'this QR code is no longer valid',
     hint: 'Scan the one that the screen shows under Session → Phones as gamepads.',

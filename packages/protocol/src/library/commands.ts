@@ -16,6 +16,8 @@ import type { InstallerList, ProgramFacts, ProgramList } from './programs.ts'
 import { NETWORKS } from './sandbox.ts'
 import { accountSavesCommands, hostSavesCommands, playerSavesCommands, savesLimits } from './saves.ts'
 import type { SavesResults } from './saves.ts'
+import { hostTestCommands } from './testers.ts'
+import type { testerCommands, TestView } from './testers.ts'
 import { playerScreen, videoRequest, videoRules } from './video.ts'
 import type { FoundView } from './game-views.ts'
 import { MAX_SEATS } from '../messages/limits.ts'
@@ -200,6 +202,7 @@ export const accountCommands = {
 
 export const hostCommands = {
   ...hostSavesCommands,
+  ...hostTestCommands,
   /** The handle under which this person may have played before, and whether it has a home. */
   'read-handle': v.object({ name, handle: v.exactOptional(handle) }),
   /** Adds a person. A given handle comes with its home, if there is one. Otherwise they get a handle without a home. */
@@ -277,6 +280,7 @@ type Schemas = typeof publicCommands &
   typeof playerCommands &
   typeof accountCommands &
   typeof hostCommands &
+  typeof testerCommands &
   typeof gatewayCommands
 export type Command = keyof Schemas
 export type CommandBody<C extends Command> = v.InferOutput<Schemas[C]>
@@ -305,6 +309,8 @@ export interface Removal {
   /** The names of the people whose unused invites end. */
   invites: string[]
   guestLinks: number
+  /** Open links for testers. Earlier releases leave it out. */
+  testLinks?: number
 }
 
 interface Results extends SavesResults, PairingResults {
@@ -325,6 +331,11 @@ interface Results extends SavesResults, PairingResults {
   'new-code': { code: string; secret: string; expiresInSeconds: number }
   'poll-code': { isConfirmed: boolean; token?: string }
   'guest-pass': Pass
+  'read-test': TestView
+  'play-test': TestView
+  'end-test': TestView
+  'test-pass': Pass
+  'add-test-link': { id: string; secret: string; expiresUnixMs: number }
   pass: Pass
   'read-guest': GuestView
   'join-phone': { secret: string }

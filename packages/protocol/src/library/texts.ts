@@ -2,7 +2,8 @@
 // What the page and the window of `nestri view` say about a session. Pure.
 
 import type { Ending } from './guests.ts'
-import type { EndReason, LibraryState, SessionView, Step } from './views.ts'
+import type { EndReason, SessionView, Step } from './session-views.ts'
+import type { LibraryState } from './views.ts'
 
 const STEP_TEXTS: Readonly<Record<Step, string>> = {
   queue: 'Waiting for a free place',

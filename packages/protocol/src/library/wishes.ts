@@ -49,6 +49,8 @@ export const wish = v.object({
   surround: v.exactOptional(v.literal(true)),
   /** The session may move to a Moonlight app, so its sound must suit one from the start. */
   hasGateway: v.exactOptional(v.literal(true)),
+  /** A visitor of a link for testers. The room is confined and has no home, whatever the game says. */
+  isTester: v.exactOptional(v.literal(true)),
   /** Whether the portal has seen the room. If somebody deletes it then, it is not made again. */
   hasRoom: v.optional(v.boolean(), false),
 })

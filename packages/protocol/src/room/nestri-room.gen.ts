@@ -60,6 +60,8 @@ export interface NestriRoomStatus {
   nodeName?: string
   /** Digest of the image that the runner's container was started from. Range: at most 200 characters. */
   imageDigest?: string
+  /** The build of the game that the session's last runner got from storage.library.image. */
+  gameImage?: RoomStatusGameImage
   /** The GPU that was asked for and how. */
   gpu?: RoomStatusGpu
   /** The encoder that was really taken. */
@@ -212,6 +214,14 @@ export interface RoomStatusGpu {
   claimName?: string
 }
 
+/** The build of the game that the session's last runner got from storage.library.image. */
+export interface RoomStatusGameImage {
+  /** The image as the runner's pod names it. Range: at most 512 characters. */
+  reference?: string
+  /** Its digest, if the reference has one or the kubelet reports it. Range: at most 200 characters. */
+  digest?: string
+}
+
 /** The runner pod, once it has a node. */
 export interface RoomStatusPod {
   /** Name of the pod. Range: at most 253 characters. */
@@ -257,6 +267,8 @@ export interface NestriRoomSpecInput {
   replicas?: 1
   /** True ends the runner and keeps the saved games; false starts it again. Default: false. */
   suspend?: boolean
+  /** The operator deletes the room once it has been suspended for this long, and its links stay invalid for a later room of the same name. Retained saved games stay. It needs operator.deleteExpiredRooms in the chart. Range: at least 60. */
+  ttlSecondsAfterSuspended?: number
   /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand; windows runs it with a Wine prefix for that game alone, and with DXVK. Default: "demo". */
   flavor?: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris' | 'retroarch' | 'windows'
   /** Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland. Default: "auto". */
@@ -351,18 +363,22 @@ export interface RoomPodInput {
 export interface RoomStorageInput {
   /** Folders and files that the game sees besides its own folder. On a cluster, they are paths below storage.library.mountPath, and hide the rest of the games volume if the sandbox is enforced. Range: at most 512 items. */
   folders?: RoomStorageFoldersItemInput[]
+  /** Keys of ConfigMaps and Secrets of the namespace, as read-only files in /etc/game. Players may be able to read them. Those of the operator and the chart are refused. Not possible without a cluster. Range: at most 16 items. */
+  files?: RoomStorageFilesItem[]
   /** Home folder of the game, kept over suspension. */
   saves?: RoomStorageSavesInput
   /** Home folder of a person, which several rooms use one after another. It takes the place of saves. */
   home?: RoomStorageHomeInput
-  /** The games volume, with installed games that rooms share. */
+  /** The games volume, with installed games that rooms share, or an image with one game's files. */
   library?: RoomStorageLibraryInput
 }
 
-/** The games volume, with installed games that rooms share. */
+/** The games volume, with installed games that rooms share, or an image with one game's files. */
 export interface RoomStorageLibraryInput {
   /** PersistentVolumeClaim with the files. Empty mounts none. Range: at most 253 characters. Default: "". */
   existingClaim?: string
+  /** Container image with the game's files, as nestri push makes it, in place of existingClaim. Each new runner pulls it, with runner.imagePullSecrets. It needs Kubernetes 1.35, or the feature gate ImageVolume. Not possible without a cluster. Range: at most 512 characters. */
+  image?: string
   /** How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256; with the flavor windows, up to 512 by the game's size. With 0, the game cannot save beside its files. Unit: MiB. Range: 0 to 65536. */
   mirrorMiB?: number
   /** Whether the game can only read it. Default: true. */
@@ -612,6 +628,8 @@ export interface NestriRoomSpec {
   replicas: 1
   /** True ends the runner and keeps the saved games; false starts it again. Default: false. */
   suspend: boolean
+  /** The operator deletes the room once it has been suspended for this long, and its links stay invalid for a later room of the same name. Retained saved games stay. It needs operator.deleteExpiredRooms in the chart. Range: at least 60. */
+  ttlSecondsAfterSuspended?: number
   /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand; windows runs it with a Wine prefix for that game alone, and with DXVK. Default: "demo". */
   flavor: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris' | 'retroarch' | 'windows'
   /** Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland. Default: "auto". */
@@ -743,18 +761,22 @@ export interface RoomPod {
 export interface RoomStorage {
   /** Folders and files that the game sees besides its own folder. On a cluster, they are paths below storage.library.mountPath, and hide the rest of the games volume if the sandbox is enforced. Range: at most 512 items. */
   folders?: RoomStorageFoldersItem[]
+  /** Keys of ConfigMaps and Secrets of the namespace, as read-only files in /etc/game. Players may be able to read them. Those of the operator and the chart are refused. Not possible without a cluster. Range: at most 16 items. */
+  files?: RoomStorageFilesItem[]
   /** Home folder of the game, kept over suspension. */
   saves: RoomStorageSaves
   /** Home folder of a person, which several rooms use one after another. It takes the place of saves. */
   home?: RoomStorageHome
-  /** The games volume, with installed games that rooms share. */
+  /** The games volume, with installed games that rooms share, or an image with one game's files. */
   library: RoomStorageLibrary
 }
 
-/** The games volume, with installed games that rooms share. */
+/** The games volume, with installed games that rooms share, or an image with one game's files. */
 export interface RoomStorageLibrary {
   /** PersistentVolumeClaim with the files. Empty mounts none. Range: at most 253 characters. Default: "". */
   existingClaim: string
+  /** Container image with the game's files, as nestri push makes it, in place of existingClaim. Each new runner pulls it, with runner.imagePullSecrets. It needs Kubernetes 1.35, or the feature gate ImageVolume. Not possible without a cluster. Range: at most 512 characters. */
+  image?: string
   /** How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256; with the flavor windows, up to 512 by the game's size. With 0, the game cannot save beside its files. Unit: MiB. Range: 0 to 65536. */
   mirrorMiB?: number
   /** Whether the game can only read it. Default: true. */
@@ -787,6 +809,31 @@ export interface RoomStorageSaves {
   retain: boolean
   /** Where it is mounted, or home in its place. Range: at most 256 characters. Default: "/home/nestri". */
   mountPath: string
+}
+
+export interface RoomStorageFilesItem {
+  /** Name of the file. Range: at most 253 characters. */
+  name: string
+  /** A key of a ConfigMap. */
+  configMapKeyRef?: RoomStorageFilesItemConfigMapKeyRef
+  /** A key of a Secret. */
+  secretKeyRef?: RoomStorageFilesItemSecretKeyRef
+}
+
+/** A key of a Secret. */
+export interface RoomStorageFilesItemSecretKeyRef {
+  /** Name of the Secret. Range: at most 253 characters. */
+  name: string
+  /** Key in it. Range: at most 253 characters. */
+  key: string
+}
+
+/** A key of a ConfigMap. */
+export interface RoomStorageFilesItemConfigMapKeyRef {
+  /** Name of the ConfigMap. Range: at most 253 characters. */
+  name: string
+  /** Key in it. Range: at most 253 characters. */
+  key: string
 }
 
 export interface RoomStorageFoldersItem {
