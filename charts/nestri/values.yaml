@@ -47,6 +47,8 @@ operator:
   # Grants the rights to delete that a restore needs if the API server has the admission plugin
   # OwnerReferencesPermissionEnforcement. OpenShift and podSecurity.platformIds get them without this.
   guardedOwners: false
+  # Grants the right to delete rooms, which those with ttlSecondsAfterSuspended need. See docs/builds.md.
+  deleteExpiredRooms: false
   logLevel: info
   # Rooms that the operator works on at the same time.
   roomWorkers: 16
@@ -68,7 +70,7 @@ podSecurity:
   platformIds: false
 
 runners:
-  # Which runner pods get their own user namespace (hostUsers: false). auto: those without a GPU and without an existingClaim, if
+  # Which runner pods get their own user namespace (hostUsers: false). auto: those without a GPU, an existingClaim or a game's image, if
   # every node that they may land on supports it; true: all; false: none. See docs/operations.md, Security.
   userNamespaces: auto
   # Localhost seccomp profile that you have put on the nodes, for rooms of the flavor steam or with runner.allowSandbox. Empty:
@@ -214,6 +216,8 @@ prepull:
   flavors: []
   # Further images. Each needs the program `sleep`.
   images: []
+  # Images with a game's files, as in storage.library.image. They are pulled with images.pullSecrets.
+  games: []
   # The game nodes. Empty: all that run Linux.
   nodeSelector: {}
   # Their taints.

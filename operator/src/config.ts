@@ -102,6 +102,7 @@ function roomConfig(settings: OperatorSettings): RoomConfig {
     deviceGroups: settings.gpuDeviceGroups.map(Number),
     gpuGroupImage: settings.gpuGroupImage,
     enforceSandbox: settings.enforceSandbox,
+    deleteExpiredRooms: settings.deleteExpiredRooms,
     networkPolicy: settings.roomNetworkPolicy,
     closedNetworks: [...DEFAULT_ROOM_CONFIG.closedNetworks, ...settings.roomClosedNetworks],
   }

@@ -11,7 +11,7 @@ import type { OperatorConfig } from './config.ts'
 import { findCluster } from './kube/kube-config.ts'
 import { createKube } from './kube/kube.ts'
 import { runOperator } from './operator.ts'
-import { printHostLink, printMaintenance } from './portal/control.ts'
+import { printAnswer, printHostLink } from './portal/control.ts'
 import { readSelfTestArguments, selfTest } from './self-test.ts'
 
 /** Exit status for a wrong command line: EX_USAGE of sysexits.h. */
@@ -21,6 +21,7 @@ const USAGE = `Usage: operator [self-test [--namespace NAME] [--relay NAME] [--t
        operator portal RELAY
        operator host-link
        operator maintenance REQUEST
+       operator invite REQUEST
        operator home-job FOLDER TOKEN_HASH
        operator scan FOLDER TOKEN_HASH [ADDRESS]
        operator backup FOLDER CRONJOB KEEP
@@ -33,6 +34,7 @@ or ~/.kube/config, and takes its settings from environment variables (docs/confi
   portal      serve the game library of the NestriRelay RELAY in NESTRI_NAMESPACE
   host-link   in the portal's container: print a link that signs the host in, once
   maintenance in the portal's container: pass on the JSON of nestri close or nestri open
+  invite      in the portal's container: pass on the JSON of nestri invite
   home-job    in a pod that the operator starts: let the portal work on the saved games in FOLDER
   scan        in a pod that the operator starts: list the ROMs in FOLDER for a NestriCollection
   backup      in a pod of the chart's CRONJOB: back up NESTRI_NAMESPACE into FOLDER, and keep the newest KEEP files
@@ -44,6 +46,11 @@ async function runHomeJob([home, tokenHash]: readonly string[], { signal, log }:
   await serveHome({ home, tokenHash, listen: { port: HOME_JOB_PORT }, signal, log })
 }
 
+async function passOn(command: 'maintenance' | 'invite', [request]: readonly string[]): Promise<void> {
+  if (request === undefined) throw new ExitError(EXIT_USAGE, `${command} needs a request\n\n${USAGE}`)
+  await printAnswer(command, request)
+}
+
 /** Runs the command that the command line names, or the operator if it names none. */
 async function main(app: App, config: OperatorConfig): Promise<void> {
   const { signal, log } = app
@@ -53,10 +60,7 @@ async function main(app: App, config: OperatorConfig): Promise<void> {
     return
   }
   if (command === 'host-link') return await printHostLink()
-  if (command === 'maintenance') {
-    if (args[0] === undefined) throw new ExitError(EXIT_USAGE, `maintenance needs a request\n\n${USAGE}`)
-    return await printMaintenance(args[0])
-  }
+  if (command === 'maintenance' || command === 'invite') return await passOn(command, args)
   if (command === 'home-job') return await runHomeJob(args, app)
   if (command === 'scan') {
     const [volume, tokenHash, address] = args

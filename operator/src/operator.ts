@@ -57,6 +57,7 @@ import {
   sharingParts,
   withoutTemplate,
 } from './room/state/informers.ts'
+import { createExpiryController } from './room/expiry-controller.ts'
 import { VERSION } from './version.ts'
 
 export interface OperatorOptions {
@@ -151,6 +152,7 @@ function createControllers(
     createClaimController({ client, claims: informers.claims, metrics, log, clock }),
     createRelayController({ ...deps, keys, config: config.relay }),
     createRoomController({ ...deps, signers: keys, workers: roomWorkers, watchNamespaces }),
+    ...(config.room.deleteExpiredRooms ? [createExpiryController(deps)] : []),
     createShortageController({ ...deps, watchNamespaces }),
     createHomeController(deps),
     createCollectionController(deps),

@@ -258,6 +258,13 @@ seccompProfile: {type: RuntimeDefault}
 {{- end }}
 {{- end }}
 
+{{- define "nestri.expiryRules" -}}
+{{- if .Values.operator.deleteExpiredRooms -}}
+# For ttlSecondsAfterSuspended.
+- {apiGroups: [nestri.io], resources: [nestrirooms], verbs: [delete]}
+{{- end }}
+{{- end }}
+
 {{/* Tells kube-linter why pods with operator.resources may have no CPU limit. */}}
 {{- define "nestri.withoutCpuLimit" -}}
 ignore-check.kube-linter.io/unset-cpu-requirements: a limit would only slow it down; operator.resources can set one

@@ -89,6 +89,9 @@ spec:
             {{- if .Values.networkPolicy.rooms }}
             - {name: NESTRI_ROOM_NETWORK_POLICY, value: "true"}
             {{- end }}
+            {{- if .Values.operator.deleteExpiredRooms }}
+            - {name: NESTRI_DELETE_EXPIRED_ROOMS, value: "true"}
+            {{- end }}
             {{- if (.Values.sandbox).enforce }}
             - {name: NESTRI_ENFORCE_SANDBOX, value: "true"}
             {{- end }}

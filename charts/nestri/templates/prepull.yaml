@@ -6,6 +6,9 @@
 {{- if has "roms" ((.Values.prepull).flavors | default list) }}
 {{- $images = append $images (include "nestri.romImage" . | required "prepull.flavors has roms, so images.roms must name an image") }}
 {{- end }}
+{{- /* A game's image has no program, so the first container mounts it. */}}
+{{- $games := (.Values.prepull).games | default list | uniq }}
+{{- if and $games (not $images) }}{{ $images = list (include "nestri.operatorImage" .) }}{{ end }}
 {{- if $images }}
 {{- $own := dict "app.kubernetes.io/name" "nestri-prepull" "app.kubernetes.io/instance" .Release.Name }}
 {{- $labels := merge (dict) $own (include "nestri.labels" . | fromYaml) }}
@@ -42,5 +45,17 @@ spec:
           command: [sleep, infinity]
           securityContext: {{- include "nestri.securityContext" $ | nindent 12 }}
           resources: {{ include "nestri.helperResources" (list $ (fromYaml "{requests: {cpu: 1m, memory: 4Mi}, limits: {cpu: 100m, memory: 32Mi}}")) }}
+          {{- if and $games (eq $index 0) }}
+          volumeMounts:
+            {{- range $at, $_ := $games }}
+            - {name: game-{{ $at }}, mountPath: /games/{{ $at }}}
+            {{- end }}
+          {{- end }}
         {{- end }}
+      {{- with $games }}
+      volumes:
+        {{- range $at, $game := . }}
+        - {name: game-{{ $at }}, image: {reference: {{ quote $game }}, pullPolicy: Always}}
+        {{- end }}
+      {{- end }}
 {{- end }}

@@ -24,6 +24,7 @@ rules:
   {{- if not $namespaces }}
   {{- include "nestri.roomRules" . | nindent 2 }}
   {{- include "nestri.ownerRules" . | nindent 2 }}
+  {{- include "nestri.expiryRules" . | nindent 2 }}
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -50,6 +51,7 @@ metadata:
 rules:
   {{- include "nestri.roomRules" $ | nindent 2 }}
   {{- include "nestri.ownerRules" $ | nindent 2 }}
+  {{- include "nestri.expiryRules" $ | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

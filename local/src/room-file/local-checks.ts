@@ -23,6 +23,7 @@ interface RoomUse {
 
 /** Fields that speak of a cluster alone: nothing of them changes a room on one machine. */
 const CLUSTER_FIELDS: readonly string[] = [
+  'ttlSecondsAfterSuspended',
   'runner.imagePullPolicy',
   'gpu.minMemoryMiB',
   'gpu.allocation',
@@ -55,6 +56,12 @@ export function localCheck({ spec }: NestriRoom, use: RoomUse = {}): LocalFindin
       `spec.runner.env ${name}: valueFrom needs a cluster; give a value, or leave it out and set ${name} yourself`,
     )
   }
+  if (spec.storage.library.image !== undefined)
+    problems.push(
+      "spec.storage.library.image needs a cluster; play the game's folder instead, by naming it in spec.runner.workingDirectory",
+    )
+  if (spec.storage.files?.length)
+    problems.push('spec.storage.files needs a cluster; name the files of this machine in spec.storage.folders instead')
   if (spec.runner.image !== '') notes.push("spec.runner.image is not used: this machine's own programs run")
   if (spec.relayURL !== '' || spec.relayRef.name !== '' || Object.keys(spec.relaySelector.matchLabels).length > 0) {
     notes.push('the relay that the room names is not used: this command starts its own')

@@ -26,6 +26,7 @@ const CAUSES: Partial<Record<string, WaitCause>> = {
   SaveVolumeUnavailable: 'saves-unavailable',
   PodSetupFailed: 'node-fault',
   ImagePullFailed: 'image',
+  NoImageVolumes: 'settings',
   NotRunnerImage: 'settings',
   InjectedContainerFailed: 'node-fault',
   ConfigError: 'settings',

@@ -28,6 +28,7 @@ export interface RoomReasons {
     | 'Unschedulable'
     | 'QuotaExceeded'
     | 'AdmissionRefused'
+    | 'NoImageVolumes'
     | 'QueueTimeout'
     | 'SaveVolumePending'
     | 'StorageClassNotFound'
@@ -47,6 +48,7 @@ export interface RoomReasons {
     | 'SaveVolumeUnavailable'
     | 'PodSetupFailed'
     | 'ImagePullFailed'
+    | 'NoImageVolumes'
     | 'NotRunnerImage'
     | 'InjectedContainerFailed'
     | 'ConfigError'
@@ -85,6 +87,7 @@ export interface RoomReasons {
   GPUUsed: 'Used' | 'DrawnOnCPU' | 'EncodedOnCPU' | 'NotKnown'
   SizesFit: 'Fit' | 'TooSmall'
   Confined: 'Enforced' | 'FieldsIgnored'
+  Expires: 'AfterSuspension' | 'Never' | 'DeletionNotAllowed'
   RunnerUpToDate: 'UpToDate' | 'ChangePending'
   Stalled: 'Failed' | 'NotStalled'
   Suspended:

@@ -2,35 +2,22 @@
 // The catalogue of everything that a NestriRoom's conditions can say. Reasons are stable: match on them, never on the
 // sentence. docs/errors.md is generated from this table, and every failure has a page in docs/runbook.
 
-import type { ConditionStatus, Finding } from './conditions.ts'
+import type { Finding } from './conditions.ts'
+import {
+  fault,
+  NO_IMAGE_VOLUMES,
+  ok,
+  OUT_OF_SERVICE,
+  RESUME_HINT,
+  UNUSED_GPU,
+  wait,
+  WAITING_FOR_RESTORE,
+} from './reason-info.ts'
+import type { ReasonInfo } from './reason-info.ts'
 import type { RoomReasons } from './reason-names.ts'
 
-export interface ReasonInfo {
-  /** Status of the condition that has this reason. */
-  status: ConditionStatus
-  /** What is the case, one sentence without a full stop; `{name}` is replaced by the value. */
-  message: string
-  /** What the reader can do, one or two sentences; empty where nothing has to be done. */
-  hint: string
-}
-
-const ok = (message: string): ReasonInfo => ({ status: 'True', message, hint: '' })
-const wait = (message: string): ReasonInfo => ({ status: 'False', message, hint: '' })
-const fault = (message: string, hint: string): ReasonInfo => ({ status: 'False', message, hint })
-
-export const RESUME_HINT =
-  'Change the spec, or start it again with: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".'
-
-const OUT_OF_SERVICE =
-  'switch it off and run: kubectl taint node {node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'
-
-const UNUSED_GPU =
-  'Check {remedy}. The runner names the cause: kubectl logs {pod} -n {namespace}. Set spec.gpu.mode to none if the room needs no GPU.'
-
-const WAITING_FOR_RESTORE = fault(
-  'the room waits until {entry} is back from the backup',
-  'Restore it too. To go on without it, with an empty volume or new links, run: kubectl annotate {holder} -n {namespace} nestri.io/inventory-',
-)
+export { RESUME_HINT } from './reason-info.ts'
+export type { ReasonInfo } from './reason-info.ts'
 
 export type ConditionType = keyof RoomReasons
 export type ReasonOf<Type extends ConditionType> = RoomReasons[Type]
@@ -102,6 +89,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
       'the cluster refuses the runner pod: {detail}',
       'Change the field that the message names, or the policy of namespace {namespace}. The operator retries by itself.',
     ),
+    NoImageVolumes: NO_IMAGE_VOLUMES,
     QueueTimeout: fault('no GPU became free within spec.session.maxQueueSeconds={limit}', RESUME_HINT),
     SaveVolumePending: fault(
       'the volume for saved games, PersistentVolumeClaim {claim}, cannot be used yet: {detail}',
@@ -155,8 +143,9 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     PodSetupFailed: fault('node {node} cannot set up the pod: {detail}', 'Run: kubectl describe node {node}.'),
     ImagePullFailed: fault(
       'image {image} cannot be pulled: {detail}',
-      'Check spec.runner.image, the registry, and its credentials (spec.runner.imagePullSecrets, or images.pullSecrets of the chart).',
+      'Check spec.runner.image or spec.storage.library.image, the registry, and its credentials (spec.runner.imagePullSecrets, or images.pullSecrets of the chart).',
     ),
+    NoImageVolumes: NO_IMAGE_VOLUMES,
     NotRunnerImage: fault(
       'image {image} does not start the Nestri runner: {detail}',
       'Build the image with "FROM {base}" and name the game in spec.runner.launchCommand. An ENTRYPOINT of your own has to start the runner (docs/games.md).',
@@ -291,6 +280,14 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     Enforced: ok('no field that confines the game is ignored, provided that the cluster enforces network policies'),
     FieldsIgnored: fault('the game is not confined as its spec says: {detail}', '{remedy}.'),
   },
+  Expires: {
+    AfterSuspension: ok('the room is deleted once it has been suspended for {limit} s'),
+    Never: wait('the room stays until somebody deletes it'),
+    DeletionNotAllowed: fault(
+      'spec.ttlSecondsAfterSuspended is ignored, because the operator may not delete rooms',
+      'Set operator.deleteExpiredRooms=true in the chart.',
+    ),
+  },
   RunnerUpToDate: {
     UpToDate: ok('no change of the spec waits for a new runner'),
     ChangePending: wait(
@@ -363,6 +360,7 @@ export const CONDITION_TYPES: readonly ConditionType[] = [
   'GPUUsed',
   'SizesFit',
   'Confined',
+  'Expires',
   'RunnerUpToDate',
   'Stalled',
   'Suspended',

@@ -106,9 +106,7 @@ function roomOfPcGame(spec: NestriCollectionSpec, { path, seats, pc }: VolumeRom
   const { pauseWithoutPlayers } = overrides.startOf(path)
   const workingDirectory = posix.join(MOUNT_PATH, path)
   const defaults = {
-    ...hardwareDefaults(spec.room),
-    gpu: { mode: 'auto' },
-    resources: { requests: PC_REQUESTS },
+    ...pcDefaults(spec.room),
     session: { seats, pauseWithoutPlayers: true },
     sandbox: { network: 'none' },
   }
@@ -130,6 +128,11 @@ function roomOfPcGame(spec: NestriCollectionSpec, { path, seats, pc }: VolumeRom
     ...(pauseWithoutPlayers !== undefined && { session: { pauseWithoutPlayers } }),
     ...confinement(spec.existingClaim, [...new Set([workingDirectory, ...folders])]),
   })
+}
+
+/** What a PC game asks of its node, unless `room` chooses otherwise. */
+export function pcDefaults(room: Fields = {}): Fields {
+  return { ...hardwareDefaults(room), gpu: { mode: 'auto' }, resources: { requests: PC_REQUESTS } }
 }
 
 /** A game cannot tell an explicit value from its default, so any choice of the collection switches these off. */

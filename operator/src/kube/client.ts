@@ -107,10 +107,10 @@ export function createKubeClient(options: KubeClientOptions): PagingClient {
     get: async (type, key, signal) => await orUndefined(call(read(objectPath(type, key), signal))),
     list: async (type, { signal, ...selection } = {}) => await listAll(listPage, type, selection, signal),
     listPage,
-    create: async (type, object, signal) =>
+    create: async (type, object, signal, query) =>
       await call({
         method: 'POST',
-        path: withQuery(collectionPath(type, keyOfApplied(object).namespace), CREATION),
+        path: withQuery(collectionPath(type, keyOfApplied(object).namespace), { ...CREATION, ...query }),
         verb: 'create',
         body: JSON.stringify(object),
         contentType: 'application/json',

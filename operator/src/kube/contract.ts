@@ -27,7 +27,13 @@ export interface KubeClient {
     type: ResourceType<T>,
     options?: { namespace?: string; labelSelector?: string; fieldSelector?: string; signal?: AbortSignal },
   ) => Promise<T[]>
-  create: <T extends KubeObject>(type: ResourceType<T>, object: Applied, signal?: AbortSignal) => Promise<T>
+  /** With `dryRun`, it stores nothing, and returns what the API server would have stored. */
+  create: <T extends KubeObject>(
+    type: ResourceType<T>,
+    object: Applied,
+    signal?: AbortSignal,
+    query?: { dryRun: 'All' },
+  ) => Promise<T>
   /** Server-side apply as `nestri-operator`, with force (KEP-555). */
   apply: <T extends KubeObject>(type: ResourceType<T>, object: Applied, signal?: AbortSignal) => Promise<T>
   /** Server-side apply of /status as `nestri-operator-status`, with force. */

@@ -8,6 +8,7 @@ import { MAX_ACCESS_ROOMS } from '@nestri/protocol'
 import type { RoomAccess } from '@nestri/protocol'
 import { BatchSender, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
+import { accessGenerationOf } from '../api/expiry.ts'
 import { relayRoomName, roomKeyOf } from '../api/labels.ts'
 import type { Room } from '../api/room.ts'
 import type { Informer } from '../kube/contract.ts'
@@ -57,7 +58,7 @@ export function accessOf(room: Room): RoomAccess {
   return {
     room: relayRoomName(keyOf(room)),
     uid: room.metadata.uid ?? '',
-    generation: room.spec.session.accessGeneration,
+    generation: accessGenerationOf(room),
     epoch: isOver ? epoch + 1 : epoch,
     removedLinks: [...(access?.removedLinks ?? [])],
   }

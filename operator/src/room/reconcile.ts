@@ -8,7 +8,8 @@ import { earliest } from '@nestri/room'
 import type { Clock } from '@nestri/runtime'
 import { writeAnnotations } from '../api/annotations.ts'
 import { ChildStore } from '../api/child-store.ts'
-import { ANNOTATIONS, MANAGED_BY_SELECTOR, relayRoomName, roomLabels } from '../api/labels.ts'
+import { EXPIRED_ROOMS, GENERATION_OFFSET_ANNOTATION, missingOffset } from '../api/expiry.ts'
+import { ANNOTATIONS, MANAGED_BY_SELECTOR, relayRoomName } from '../api/labels.ts'
 import { childNames, ROOMS } from '../api/room.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type {
@@ -26,12 +27,12 @@ import type { ObjectKey, Pod } from '../kube/objects.ts'
 import type { RoomsAtRelays } from '../relay-pods/contract.ts'
 import { accessDigest, RoomAccess } from './children/access.ts'
 import type { RelaySigners } from './children/access.ts'
+import { applyClaimTemplate, assertKeepsGameImage } from './children/before-pod.ts'
 import { trialScope } from './children/gpu-trial.ts'
 import { renderPod } from './children/pod.ts'
-import { ownerOf, templateOf } from './children/references.ts'
 import { adoptChildren, nextRestoreCheckMs } from './children/restored.ts'
 import { Saves } from './children/saves.ts'
-import { foreign, inParallel, isManaged, isUnserved, ObstacleError, refusalOf } from './children/writes.ts'
+import { foreign, inParallel, isManaged, ObstacleError, refusalOf } from './children/writes.ts'
 import { decide } from './decide/decide.ts'
 import { planOfOrphanPod } from './decide/orphan-pod.ts'
 import type { NewPod, Plan } from './decide/plan.ts'
@@ -42,9 +43,7 @@ import type { Observer } from './observe/observe.ts'
 import { Orphans } from './orphans.ts'
 import type { RoomConfig } from './state/config.ts'
 import { networkOf } from './state/confinement.ts'
-import { claimTemplate } from './state/gpu.ts'
 import { GpuVerdicts } from './state/gpu-verdicts.ts'
-import { CLAIM_TEMPLATES } from './state/informers.ts'
 import type { RoomInformers } from './state/informers.ts'
 import type { PodRefusal } from './state/observed.ts'
 import { returnedAt, WaitStatusSender, waitingFor, wokenAt } from './wait-status.ts'
@@ -129,12 +128,19 @@ export class RoomReconciler {
 
   /** Moves one room towards its spec, and returns when to reconcile it again, if at all. */
   readonly reconcile: Reconcile = async (key, context) => {
-    const { informers } = this.#options
+    const { client, informers } = this.#options
     const room = informers.rooms.get(key)
     if (room === undefined) return await this.#closeOrphan(key, context)
     const podKey = { namespace: key.namespace, name: childNames.pod(key.name) }
     // The cache does not show our last write yet. When it does, that change triggers another reconcile.
     if (this.#roomWrites.pending(key) || this.#podWrites.pending(podKey)) return undefined
+    const offset = missingOffset(room, informers.configMaps?.get({ ...key, name: EXPIRED_ROOMS }))
+    if (offset !== undefined) {
+      // Without it, the links of an expired room would open this one. A refusal must therefore stop the reconcile.
+      const metadata = { annotations: { [GENERATION_OFFSET_ANNOTATION]: String(offset) } }
+      this.#roomWrites.wrote(await client.mergePatch(ROOMS, key, { metadata }, context.signal))
+      return undefined
+    }
     const memory = this.#memoryOf(room)
     const { plan, waiting } = await this.#decide(room, memory, context)
     const result = await this.#carryOut(room, plan, context)
@@ -338,20 +344,7 @@ export class RoomReconciler {
   async #createPod(room: Room, plan: Plan, pod: NewPod, { signal }: ReconcileContext): Promise<void> {
     const { client, config, observer } = this.#options
     const { name, namespace = '' } = room.metadata
-    if (pod.gpu.kind === 'resourceClaim' && pod.gpu.template === '') {
-      const metadata = {
-        name: templateOf(room, pod.gpu),
-        namespace,
-        labels: roomLabels(name),
-        ownerReferences: [ownerOf(room)],
-      }
-      try {
-        await client.apply(CLAIM_TEMPLATES, claimTemplate(pod.gpu, metadata), signal)
-      } catch (error) {
-        if (!isUnserved(error)) throw error
-        throw new ObstacleError('it does not serve the resource claims (resource.k8s.io/v1) that spec.gpu asks for')
-      }
-    }
+    await applyClaimTemplate(client, room, pod.gpu, signal)
     const access = plan.access === undefined ? '' : accessDigest(room, plan.access)
     const scope = trialScope(room, pod.gpu, config)
     const gpuTrial = scope === undefined ? undefined : this.#verdicts.forPod(namespace, scope)
@@ -359,6 +352,7 @@ export class RoomReconciler {
     try {
       // Use create instead of apply, because an existing pod must not be modified.
       const rendered = renderPod({ ...pod, room, access, config, gpuTrial, learned })
+      await assertKeepsGameImage(client, room, rendered, signal)
       const created = await client.create<Pod>(resources.pods, rendered, signal)
       observer.deviceGroups.created({ ...pod, room }, learned, created)
       this.#podWrites.wrote(created)

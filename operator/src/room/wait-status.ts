@@ -9,6 +9,7 @@ import { sessionEndMs } from '@nestri/room'
 import { messageOf } from '@nestri/runtime'
 import type { Clock } from '@nestri/runtime'
 import { timeMs } from '../api/conditions.ts'
+import { accessGenerationOf } from '../api/expiry.ts'
 import { relayRoomName } from '../api/labels.ts'
 import { waitCauseOf } from '../api/obstacles.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
@@ -69,7 +70,7 @@ export function waitStatusOf(
   status: RoomStatus,
   turnMs: (resource: string, position: number) => number | undefined,
 ): RoomWaitStatus | undefined {
-  const generation = room.spec.session.accessGeneration
+  const generation = accessGenerationOf(room)
   const cause = waitCauseOf(status.conditions)
   // Outside a library, the room that has the home may be somebody else's, and still be played.
   const because = cause === undefined || cause === 'saving' ? {} : { cause }

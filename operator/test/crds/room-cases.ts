@@ -333,6 +333,23 @@ const combinations: Case[] = [
       "spec.storage.saves.existingClaim: Forbidden: storage.home takes the place of the room's own saves; leave storage.saves.existingClaim out, or storage.home",
     ],
   },
+  ...[{ existingClaim: 'games' }, { readOnly: false }].map((field) => ({
+    title: `an image of the game excludes ${JSON.stringify(field)}`,
+    spec: { storage: { library: { image: 'registry.example/racer:42', ...field } } },
+    refused: [
+      'spec.storage.library.image: Forbidden: storage.library.image is read-only, and takes the place of a games volume; leave existingClaim and readOnly out',
+    ],
+  })),
+  {
+    title: 'an image of the game excludes folders',
+    spec: { storage: { library: { image: 'registry.example/racer:42' }, folders: [{ path: '/games/data' }] } },
+    refused: ['spec.storage.folders: Forbidden: a game sees all of storage.library.image; leave storage.folders out'],
+  },
+  {
+    title: 'a file has one source',
+    spec: { storage: { files: [{ name: 'settings.ini' }] } },
+    refused: ['spec.storage.files[0]: a file needs either configMapKeyRef or secretKeyRef'],
+  },
   ...['Ada Lovelace', 'ada.', '../ada', '-ada', ''].map((name) => ({
     title: `a home is not called '${name}'`,
     spec: { storage: { home: { name } } },

@@ -15,6 +15,7 @@ import { resources } from '../../src/kube/objects.ts'
 import { createRelayWatcher } from '../../src/relay-pods/watcher.ts'
 import { createRelayKeys } from '../../src/relay/keys.ts'
 import { createRoomController } from '../../src/room/controller.ts'
+import { createExpiryController } from '../../src/room/expiry-controller.ts'
 import type { RoomConfig } from '../../src/room/state/config.ts'
 import {
   DEVICE_CLASSES,
@@ -62,6 +63,7 @@ export async function startOperator(server: ApiServer, options: TestOperatorOpti
     }),
     claims: kube.informer(resources.persistentVolumeClaims, managed),
     networkPolicies: kube.informer(resources.networkPolicies, managed),
+    configMaps: kube.informer(resources.configMaps, managed),
     nodes: kube.informer(resources.nodes),
     relays: kube.informer(RELAYS, { namespace }),
     deviceClasses: kube.informer(DEVICE_CLASSES, { optional: true }),
@@ -96,7 +98,10 @@ export async function startOperator(server: ApiServer, options: TestOperatorOpti
   const all = Object.values(informers)
   const watching = Promise.all(all.map(async (informer) => await informer.run(aborter.signal)))
   await Promise.all(all.map(async (informer) => await informer.untilSynced(aborter.signal)))
-  const working = Promise.all([watcher.run(aborter.signal), controller.run(aborter.signal)])
+  const expiry = config.deleteExpiredRooms
+    ? [createExpiryController({ client, informers, metrics: kube.metrics, log, clock })]
+    : []
+  const working = Promise.all([watcher, controller, ...expiry].map(async (one) => await one.run(aborter.signal)))
   const ended = Promise.all([watching, working]).then(async () => await kube[Symbol.asyncDispose]())
   const kill = (): void => aborter.abort(new Error('the operator ends'))
   return {

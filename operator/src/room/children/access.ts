@@ -7,9 +7,10 @@ import { createHash } from 'node:crypto'
 import { roomLink } from '@nestri/protocol'
 import type { InviteClaims, Role, RunnerClaims } from '@nestri/protocol'
 import { earliest, expiry, INVITE_LIFETIME_SECONDS, inviteClaims, runnerClaims } from '@nestri/room'
-import type { Sign } from '@nestri/room'
+import type { Sign, TokenSubject } from '@nestri/room'
 import type { Clock } from '@nestri/runtime'
 import { timeMs } from '../../api/conditions.ts'
+import { accessGenerationOf } from '../../api/expiry.ts'
 import { ANNOTATIONS, EXPIRES_ANNOTATION, relayRoomName, roomLabels, SIGNED_FOR_ANNOTATION } from '../../api/labels.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
@@ -229,10 +230,14 @@ function nameOf({ metadata }: Room): string {
   return relayRoomName({ namespace: metadata.namespace ?? '', name: metadata.name })
 }
 
+function subjectOf(room: Room): TokenSubject {
+  return { name: nameOf(room), session: { ...room.spec.session, accessGeneration: accessGenerationOf(room) } }
+}
+
 /** An invite to the room. */
 function roomInviteClaims(room: Room, { removed }: Access, role: Role): Omit<InviteClaims, 'exp'> {
   return {
-    ...inviteClaims({ name: nameOf(room), session: room.spec.session }, role),
+    ...inviteClaims(subjectOf(room), role),
     // The removed link may be the one in the Secret, so each removal brings new ones.
     ...(removed !== undefined && { jti: digest(removed.join()).slice(0, 8) }),
   }
@@ -240,8 +245,7 @@ function roomInviteClaims(room: Room, { removed }: Access, role: Role): Omit<Inv
 
 /** The token of the room's runner. A higher epoch or generation ends it. */
 export function roomRunnerClaims(room: Room, { epoch = 0, removed }: Access): RunnerClaims {
-  const subject = { name: nameOf(room), session: room.spec.session }
-  return runnerClaims(subject, { uid: room.metadata.uid ?? '', epoch, removed })
+  return runnerClaims(subjectOf(room), { uid: room.metadata.uid ?? '', epoch, removed })
 }
 
 /** What the runner token was signed for: the same text = the token of then still holds. */

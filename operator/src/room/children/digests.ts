@@ -43,6 +43,7 @@ export function specDigest({ spec }: Room): string {
     saves,
     ...(storage.home !== undefined && { home: storage.home.name }),
     ...(spec.sandbox?.enforce === true && { folders: storage.folders }),
+    ...(storage.files !== undefined && { files: storage.files }),
     ...(spec.pod !== undefined && { pod: spec.pod }),
     ...(input.gamepadMapping !== undefined && { gamepadMapping: input.gamepadMapping }),
   }

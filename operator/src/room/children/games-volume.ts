@@ -9,7 +9,7 @@ import { GAME_LABEL, IDENTITY_ANNOTATION } from '../../api/game.ts'
 import type { Room } from '../../api/room.ts'
 import type { RoomConfig } from '../state/config.ts'
 import { isEnforced } from '../state/confinement.ts'
-import { mirroredFolder, visiblePaths, volumeRoot } from '../state/game-files.ts'
+import { mirroredFolder, visiblePaths, volumeRoot, volumeSource } from '../state/game-files.ts'
 import { PREPARE_CONTAINER } from '../state/observed.ts'
 import { MIRROR_MODULE, PREPARE_SCRIPT, REFUSE_LINKS } from './prepare-script.ts'
 
@@ -36,6 +36,16 @@ export interface GamesVolume {
 /** The kubelet replaces $(NAME) in commands and variables, and makes one of two dollar signs. */
 export function literal(text: string): string {
   return text.replaceAll('$', '$$$$')
+}
+
+/** The pod's volume `library`, if the room has a games volume or an image of its game. */
+export function libraryVolumes({ spec }: Room): object[] {
+  const { image, existingClaim, readOnly } = spec.storage.library
+  // `Always` follows a tag that has moved, and makes the registry check this pod's credentials for a cached image too.
+  if (image !== undefined) return [{ name: 'library', image: { reference: image, pullPolicy: 'Always' } }]
+  return existingClaim === ''
+    ? []
+    : [{ name: 'library', persistentVolumeClaim: { claimName: existingClaim, readOnly } }]
 }
 
 /** The pod's parts for `storage.library`, which refer to its volumes `library` and `home`. */
@@ -80,7 +90,7 @@ function prepare(
 ): GamesVolume['prepare'] {
   const whole = { name: 'library', mountPath: volumeRoot(spec), readOnly: true }
   const env = {
-    CLAIM: spec.storage.library.existingClaim,
+    CLAIM: volumeSource(spec),
     MIRROR: mirror === undefined ? '' : mirrorPath(mirror),
     ...(mirror && {
       FOLDER: mirror.folder,

@@ -24,8 +24,9 @@ import { RUNNER_CONTAINER } from '../state/observed.ts'
 import { affinityOf } from './affinity.ts'
 import type { HomeNodes } from './affinity.ts'
 import { settingsDigest, specDigest } from './digests.ts'
+import { extraFiles } from './extra-files.ts'
 import { gameVariables } from './game-env.ts'
-import { gamesVolume, literal } from './games-volume.ts'
+import { gamesVolume, libraryVolumes, literal } from './games-volume.ts'
 import { driverVariables, RUNNER_VERDICT_MOUNT, TRIAL_PARTS, trialScope, VERDICT_VOLUME } from './gpu-trial.ts'
 import { groupProbeParts } from './group-probe.ts'
 import { imageOf, ownerOf, savesClaim, templateOf } from './references.ts'
@@ -292,6 +293,7 @@ function mounts({ room, token, config, gpuTrial }: RunnerPod): object[] {
     ...(token === undefined ? [] : [{ name: 'token', mountPath: TOKEN_DIR, readOnly: true }]),
     ...(gpuTrial?.isDue === true ? [RUNNER_VERDICT_MOUNT] : []),
     ...gamesVolume({ room, config }).mounts,
+    ...extraFiles(room).mounts,
   ]
 }
 
@@ -303,7 +305,6 @@ function tmpSize({ spec: { resources } }: Room): string {
 }
 
 function volumes({ room, token, gpuTrial }: RunnerPod): object[] {
-  const { library } = room.spec.storage
   const saves = savesClaim(room)
   return [
     { name: 'home', ...(saves === undefined ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: saves } }) },
@@ -320,13 +321,7 @@ function volumes({ room, token, gpuTrial }: RunnerPod): object[] {
           },
         ]),
     ...(gpuTrial?.isDue === true ? [VERDICT_VOLUME] : []),
-    ...(library.existingClaim === ''
-      ? []
-      : [
-          {
-            name: 'library',
-            persistentVolumeClaim: { claimName: library.existingClaim, readOnly: library.readOnly },
-          },
-        ]),
+    ...libraryVolumes(room),
+    ...extraFiles(room).volumes,
   ]
 }

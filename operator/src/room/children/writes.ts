@@ -18,6 +18,12 @@ export async function inParallel(...tasks: readonly Promise<void>[]): Promise<vo
 /** Something that the API server does not refuse is in the way of the pod; the message is for the user. */
 export class ObstacleError extends Error {
   override readonly name = 'ObstacleError'
+  readonly reason: PodRefusal['reason']
+
+  constructor(message: string, reason: PodRefusal['reason'] = 'AdmissionRefused') {
+    super(message)
+    this.reason = reason
+  }
 }
 
 /** An object of a name that is the operator's to give is there, and is not the operator's. */
@@ -44,7 +50,7 @@ export function isUnserved(error: unknown): boolean {
  * repeated.
  */
 export function refusalOf(error: unknown, retryAtMs: number): PodRefusal | 'gone' | undefined {
-  if (error instanceof ObstacleError) return { reason: 'AdmissionRefused', detail: error.message, retryAtMs }
+  if (error instanceof ObstacleError) return { reason: error.reason, detail: error.message, retryAtMs }
   if (!(error instanceof ApiError)) return undefined
   // A kind that the cluster does not serve is a 404 as well.
   if (error.status === 404 && !isUnserved(error)) return 'gone'

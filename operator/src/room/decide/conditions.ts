@@ -3,10 +3,9 @@
 
 import { asFinding, withSentence } from '../../api/conditions.ts'
 import type { Finding } from '../../api/conditions.ts'
+import { ttlSecondsOf } from '../../api/expiry.ts'
 import { RESUME_HINT } from '../../api/reasons.ts'
 import type { ConditionType } from '../../api/reasons.ts'
-import { relayNames } from '../../api/relay.ts'
-import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import { hasPendingChange } from '../children/digests.ts'
 import { imageOf, savesClaim } from '../children/references.ts'
@@ -15,6 +14,7 @@ import { confinedCondition } from '../state/confinement.ts'
 import { hasLauncher, smallSizes } from '../state/launchers.ts'
 import { isNewEpoch, ownPod, storedCondition } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
+import { ownObjectIn } from '../state/own-objects.ts'
 import { gameRunning, runnerReport } from './game-status.ts'
 import { gpuNotKnown, gpuUsed } from './gpu-used.ts'
 import type { Lifecycle, Suspension } from './lifecycle.ts'
@@ -28,7 +28,7 @@ import type { Runner } from './runner.ts'
 import type { Stream } from './stream.ts'
 
 /** A room gets these only when they first concern it. */
-type Optional = 'ImageFits' | 'GPUUsed' | 'SizesFit' | 'Confined' | 'RunnerUpToDate' | 'Stalled'
+type Optional = 'ImageFits' | 'GPUUsed' | 'SizesFit' | 'Confined' | 'Expires' | 'RunnerUpToDate' | 'Stalled'
 
 /** The conditions of a room by type. */
 export type Conditions = Readonly<
@@ -72,6 +72,7 @@ export function conditionsOf(observed: Observed, situation: Situation): Conditio
     Stalled: stalled(room, accepted.status === 'False' ? accepted.message : undefined),
     SizesFit: sizesFit(room),
     Confined: confined(observed),
+    Expires: expires(observed),
     Suspended: condition(room, 'Suspended', 'NotSuspended'),
   }
   if (failedBy === undefined) return { ...conditions, Ready: ready(room, conditions, relay.kind === 'external') }
@@ -100,6 +101,7 @@ export function suspendedConditions(observed: Observed, why: Suspension): Condit
     GPUUsed: gpuNotKnown(room),
     SizesFit: sizesFit(room),
     Confined: confined(observed),
+    Expires: expires(observed),
     RunnerUpToDate: runnerUpToDate(room, false),
     Stalled: stalled(room, spec.status === 'False' ? spec.message : undefined),
     Suspended: because,
@@ -118,10 +120,8 @@ export function accepted({ room, config }: Pick<Observed, 'room' | 'config'>): F
   }
   const backups = claimsOf(room).find(({ value }) => isBackupClaim(config, room.metadata.namespace, value))
   if (backups !== undefined) return condition(room, 'Accepted', 'InvalidSpec', { ...backups, expected: HOLDS_BACKUPS })
-  const own = secretsOf(room).find(({ value }) => isOperatorsOwn(value))
-  if (own === undefined) return condition(room, 'Accepted', 'Accepted')
-  const expected = 'Secrets that the operator makes are given to no game and to no relay outside the cluster'
-  return condition(room, 'Accepted', 'InvalidSpec', { ...own, expected })
+  const own = ownObjectIn(room, config)
+  return own === undefined ? condition(room, 'Accepted', 'Accepted') : condition(room, 'Accepted', 'InvalidSpec', own)
 }
 
 /** The claims that the room's pod mounts, with the fields that choose them. */
@@ -131,24 +131,6 @@ function claimsOf(room: Room): { field: string; value: string }[] {
     { field: home ? 'spec.storage.home' : 'spec.storage.saves.existingClaim', value: savesClaim(room) ?? '' },
     { field: 'spec.storage.library.existingClaim', value: library.existingClaim },
   ]
-}
-
-/** The Secrets that a spec names. */
-function secretsOf({ spec }: Room): { field: string; value: string }[] {
-  const env = spec.runner.env.map(({ valueFrom }) => valueFrom?.secretKeyRef?.name ?? '')
-  return [
-    { field: 'spec.relayTokenSecret.name', value: spec.relayTokenSecret.name },
-    ...env.map((value) => ({ field: 'spec.runner.env', value })),
-    ...(spec.runner.imagePullSecrets ?? []).map(({ name }) => ({ field: 'spec.runner.imagePullSecrets', value: name })),
-  ]
-}
-
-/** Whether a Secret has a name of those that hold keys and tokens of rooms and relays. */
-function isOperatorsOwn(secret: string): boolean {
-  const { signingKeys, relayKeys, portalKey, portalPeople } = relayNames
-  return [childNames.runnerToken, childNames.invites, signingKeys, relayKeys, portalKey, portalPeople].some((nameOf) =>
-    secret.endsWith(nameOf('')),
-  )
 }
 
 /** Which relay carries the room. */
@@ -319,6 +301,12 @@ function runnerUpToDate(room: Room, isChanged: boolean): Finding | undefined {
 function confined(observed: Observed): Finding | undefined {
   const { room, config } = observed
   return confinedCondition({ spec: room.spec, config, pod: ownPod(observed) }, room.status?.conditions)
+}
+
+function expires({ room, config }: Observed): Finding | undefined {
+  const limit = ttlSecondsOf(room)
+  if (limit === undefined) return storedCondition(room, 'Expires') && condition(room, 'Expires', 'Never')
+  return condition(room, 'Expires', config.deleteExpiredRooms ? 'AfterSuspension' : 'DeletionNotAllowed', { limit })
 }
 
 /** Why the room is suspended, and whether its pod is gone already. */

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import '../../../test/room/cases/backup-claim.ts'
+import '../../../test/room/cases/builds.ts'
 import '../../../test/room/cases/causes.ts'
 import '../../../test/room/cases/changes.ts'
 import '../../../test/room/cases/confinement.ts'

@@ -4,6 +4,7 @@
 import type { Pod } from '../../kube/objects.ts'
 import { savesClaim } from '../children/references.ts'
 import type { Observed } from '../state/observed.ts'
+import { lacksImageVolumes } from './game-image.ts'
 import { notRunnerImage } from './own-image.ts'
 import { startProblem } from './runner-end.ts'
 import type { StartProblem } from './runner-end.ts'
@@ -20,6 +21,7 @@ export function setupProblem(observed: Observed, pod: Pod): StartProblem | undef
   const { warning, failedClaim: claim } = observed.slowStart ?? {}
   if (warning === undefined) return undefined
   const values = { node: pod.spec?.nodeName ?? '', detail: warning.message }
+  if (lacksImageVolumes(warning.message, pod)) return { reason: 'NoImageVolumes', values }
   if (claim === undefined) return { reason: 'PodSetupFailed', values }
   const isLibrary = claim === observed.room.spec.storage.library.existingClaim
   return { reason: isLibrary ? 'LibraryUnavailable' : 'SaveVolumeUnavailable', values: { ...values, claim } }
@@ -27,6 +29,7 @@ export function setupProblem(observed: Observed, pod: Pod): StartProblem | undef
 
 /** Turns a ConfigError into LibraryUnavailable if the games volume lacks a path, as an emptied share does. */
 export function withLibraryCause<T extends StartProblem>({ room, pod }: Observed, problem: T): T {
+  if (room.spec.storage.library.image !== undefined) return problem
   if (problem.reason !== 'ConfigError' || !MISSING_PATH.test(String(problem.values['detail']))) return problem
   const values = { ...problem.values, node: pod?.spec?.nodeName ?? '', claim: room.spec.storage.library.existingClaim }
   return { ...problem, reason: 'LibraryUnavailable', values }

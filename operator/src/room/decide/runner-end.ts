@@ -18,6 +18,7 @@ import type { ReasonOf, ReasonValues } from '../../api/reasons.ts'
 import { CONFIG_REASONS, IMAGE_PULL_REASONS } from '../../api/waiting-reasons.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { runnerContainer } from '../state/observed.ts'
+import { gameImageIn, lacksImageVolumes } from './game-image.ts'
 import { failedInjection, isStopped } from './injected.ts'
 
 type Terminated = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>
@@ -54,7 +55,8 @@ export function startProblem(pod: Pod): StartProblem | undefined {
   const waiting = container?.state?.waiting
   if (waiting?.reason === undefined) return undefined
   const detail = waiting.message ?? waiting.reason
-  const image = container?.image ?? ''
+  const image = gameImageIn(detail, pod) ?? container?.image ?? ''
+  if (lacksImageVolumes(detail, pod)) return { reason: 'NoImageVolumes', values: { detail: short(detail) } }
   if (IMAGE_PULL_REASONS.has(waiting.reason))
     return { reason: 'ImagePullFailed', values: { image, detail: short(detail) } }
   if (CONFIG_REASONS.has(waiting.reason)) return { reason: 'ConfigError', values: { detail: short(detail) } }

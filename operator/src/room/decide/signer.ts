@@ -3,6 +3,7 @@
 // current, and no other relay may wake it: whoever owns that relay could then play with the room's home. Pure.
 
 import { mergeRemovedLinks } from '@nestri/protocol'
+import { accessGenerationOf } from '../../api/expiry.ts'
 import type { RoomStatus } from '../../api/room.ts'
 import type { Access } from '../children/access.ts'
 import { isSigner } from '../state/observed.ts'
@@ -26,7 +27,7 @@ export function withSigner(observed: Observed, plan: Plan): Plan {
   const signer = room.spec.relayURL === '' ? nextSigner(observed, status) : undefined
   if (signer === undefined) return { ...plan, status }
   const known = [...(room.status?.access?.removedLinks ?? []), ...(observed.removedLinks ?? [])]
-  const removedLinks = mergeRemovedLinks(room.spec.session.accessGeneration, known)
+  const removedLinks = mergeRemovedLinks(accessGenerationOf(room), known)
   const { namespace, relay, pod } = signer
   const stored = {
     relay,

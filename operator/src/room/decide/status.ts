@@ -11,10 +11,11 @@ import { childNames } from '../../api/room.ts'
 import type { Room, RoomPhase, RoomStatus } from '../../api/room.ts'
 import { statusChange } from '../../api/status-change.ts'
 import type { StatusChange } from '../../api/status-change.ts'
-import { storedCondition } from '../state/observed.ts'
+import { ownPod, storedCondition } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
 import { stalled } from './conditions.ts'
 import type { Conditions, Situation } from './conditions.ts'
+import { gameImageOf } from './game-image.ts'
 import { gameCrashes, gameOutput, gameStarted } from './game-status.ts'
 import { resumeRequest } from './lifecycle.ts'
 import { imageDigestOf } from './own-image.ts'
@@ -34,6 +35,7 @@ export function statusOf(observed: Observed, situation: Situation, conditions: C
     pod: runner.pod,
     nodeName: runner.nodeName,
     imageDigest: runner.pod && imageDigestOf(observed.pod),
+    gameImage: gameImageOf(ownPod(observed)),
     gpu: runner.gpu,
     encoder,
     gameStarted: gameStarted(observed, runner, stream),
@@ -55,6 +57,7 @@ export function suspendedStatus(observed: Observed, runner: RunnerInfo, conditio
     ...basics(observed, session, conditions),
     phase: isGone ? 'Suspended' : 'Suspending',
     ...(isGone ? {} : { pod: runner.pod, nodeName: runner.nodeName }),
+    gameImage: gameImageOf(ownPod(observed)) ?? observed.room.status?.gameImage,
     gameCrashes: runner.gameCrashes,
     replicas: 0,
   })

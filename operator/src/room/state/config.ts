@@ -128,6 +128,8 @@ export interface RoomConfig {
   closedNetworks: readonly string[]
   /** Whether every room counts as having `spec.sandbox.enforce`. */
   enforceSandbox: boolean
+  /** Whether the operator follows `spec.ttlSecondsAfterSuspended`, for which it needs the right to delete rooms. */
+  deleteExpiredRooms: boolean
   /** Addresses of the name servers that pods use. */
   nameServers: readonly string[]
   /** Port of the name server pods behind those addresses. */
@@ -167,6 +169,7 @@ export const DEFAULT_ROOM_CONFIG: RoomConfig = {
   networkPolicy: false,
   closedNetworks: PRIVATE_NETWORKS,
   enforceSandbox: false,
+  deleteExpiredRooms: false,
   nameServers: [],
   dnsPort: 53,
   nodeLostMs: 60_000,

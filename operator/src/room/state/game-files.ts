@@ -18,9 +18,14 @@ export function volumeRoot({ storage }: NestriRoomSpec): string {
   return posix.resolve(storage.library.mountPath)
 }
 
+/** The claim or image that is mounted as the games volume. Empty if the room has neither. */
+export function volumeSource({ storage: { library } }: NestriRoomSpec): string {
+  return library.image ?? library.existingClaim
+}
+
 /** Whether a path of the spec lies on the games volume. */
 export function isOnVolume(spec: NestriRoomSpec, path: string): boolean {
-  if (spec.storage.library.existingClaim === '' || !path.startsWith('/')) return false
+  if (volumeSource(spec) === '' || !path.startsWith('/')) return false
   const [root, home, plain] = [volumeRoot(spec), posix.resolve(spec.storage.saves.mountPath), posix.resolve(path)]
   return isWithin(root, plain) && !(isWithin(root, home) && isWithin(home, plain))
 }
@@ -56,9 +61,9 @@ export function namedPaths(spec: NestriRoomSpec): VisiblePath[] {
 
 /** What is mounted, outer paths first: the named paths and the game's own folders if enforced, or else the whole volume. */
 export function visiblePaths(spec: NestriRoomSpec, isEnforced: boolean): VisiblePath[] {
-  const { existingClaim, readOnly } = spec.storage.library
+  const { readOnly } = spec.storage.library
   const [root, named] = [volumeRoot(spec), namedPaths(spec)]
-  if (existingClaim === '') return []
+  if (volumeSource(spec) === '') return []
   if (!isEnforced || named.length === 0) return [{ path: root, readOnly }]
   // A folder is read-only by default. That alone must not end the sharing of a writable volume.
   const isPerFolder = !readOnly && named.some((one) => !one.readOnly)

@@ -7,6 +7,7 @@ import type { Room, RoomStatus } from '../../api/room.ts'
 import type { Indexer, Informer } from '../../kube/contract.ts'
 import { resourceType } from '../../kube/objects.ts'
 import type {
+  ConfigMap,
   KubeObject,
   NetworkPolicy,
   Node,
@@ -45,6 +46,8 @@ export interface RoomInformers {
   claims: Informer<PersistentVolumeClaim>
   /** Managed policies. */
   networkPolicies: Informer<NetworkPolicy>
+  /** Managed ConfigMaps, among them the record of expired rooms. */
+  configMaps?: Informer<ConfigMap>
   nodes: Informer<Node>
   relays: Informer<RelayView & KubeObject>
   /** `optional`: absent where the cluster has no DRA. */
@@ -135,7 +138,7 @@ export function withoutTemplate(pod: Pod): Pod {
     ...(initContainers && {
       initContainers: initContainers.map(({ name, image }) => ({ name, ...(name === GROUP_CONTAINER && { image }) })),
     }),
-    volumes: volumes.filter(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined),
+    volumes: volumes.filter(({ persistentVolumeClaim, image }) => (persistentVolumeClaim ?? image) !== undefined),
     ...(nodeName === undefined ? {} : { nodeName }),
   }
   return pod

@@ -91,7 +91,7 @@ export interface QueuePlace {
 
 /** The API server's last refusal of the runner pod. */
 export interface PodRefusal {
-  reason: 'QuotaExceeded' | 'AdmissionRefused'
+  reason: 'QuotaExceeded' | 'AdmissionRefused' | 'NoImageVolumes'
   detail: string
   /** When it is tried again, in Unix ms. */
   retryAtMs: number

@@ -51,7 +51,8 @@ export function hasUserNamespaces({ status }: Node): boolean {
 /**
  * Whether a runner pod gets a user namespace of its own. Without being told to, none with a GPU does: NVIDIA's container
  * runtime fails in one, and no group of such a pod may open the devices of AMD and Intel. Nor does one with a volume that
- * somebody else made: it may be on NFS, whose ids cannot be mapped.
+ * somebody else made: it may be on NFS, whose ids cannot be mapped. Nor does one with an image volume, which
+ * containerd could not mount in a user namespace before February 2026.
  */
 export function getsUserNamespace(
   { userNamespaces }: Pick<RoomConfig, 'userNamespaces'>,
@@ -61,6 +62,7 @@ export function getsUserNamespace(
   if (userNamespaces !== 'auto') return userNamespaces === 'true'
   const { saves, library } = spec.storage
   if (gpu.kind !== 'none' || saves.existingClaim !== '' || library.existingClaim !== '') return false
+  if (library.image !== undefined) return false
   return nodes.some && !nodes.without.some((node) => mayLandOn(spec.scheduling, node))
 }
 

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// The form of an entry in the catalogue of a room's reasons, and the texts that several entries share.
+
+import type { ConditionStatus } from './conditions.ts'
+
+export interface ReasonInfo {
+  /** Status of the condition that has this reason. */
+  status: ConditionStatus
+  /** What is the case, one sentence without a full stop; `{name}` is replaced by the value. */
+  message: string
+  /** What the reader can do, one or two sentences; empty where nothing has to be done. */
+  hint: string
+}
+
+export const ok = (message: string): ReasonInfo => ({ status: 'True', message, hint: '' })
+export const wait = (message: string): ReasonInfo => ({ status: 'False', message, hint: '' })
+export const fault = (message: string, hint: string): ReasonInfo => ({ status: 'False', message, hint })
+
+export const RESUME_HINT =
+  'Change the spec, or start it again with: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".'
+
+export const OUT_OF_SERVICE =
+  'switch it off and run: kubectl taint node {node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'
+
+export const UNUSED_GPU =
+  'Check {remedy}. The runner names the cause: kubectl logs {pod} -n {namespace}. Set spec.gpu.mode to none if the room needs no GPU.'
+
+export const WAITING_FOR_RESTORE: ReasonInfo = fault(
+  'the room waits until {entry} is back from the backup',
+  'Restore it too. To go on without it, with an empty volume or new links, run: kubectl annotate {holder} -n {namespace} nestri.io/inventory-',
+)
+
+export const NO_IMAGE_VOLUMES: ReasonInfo = fault(
+  'the cluster cannot mount spec.storage.library.image: {detail}',
+  'Enable the feature gate ImageVolume on the API server and the kubelets, as Kubernetes 1.35 does by default. Nodes also need containerd 2.1 or CRI-O 1.33.',
+)
