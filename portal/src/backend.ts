@@ -61,6 +61,8 @@ export interface Game {
   sandbox?: SandboxView | undefined
   /** On a cluster, such a pod counts as a sandbox. */
   hasRestrictedPod?: boolean | undefined
+  /** Why a link for testers must not start it, although it is sandboxed. */
+  testProblem?: string | undefined
 }
 
 /** What a host decides about the sandboxes of one machine. Each call resolves when `Backend.games` shows its result. */
@@ -133,8 +135,11 @@ export interface Shortage {
   holders: Readonly<Record<string, Readonly<Record<string, number>>>>
 }
 
+/** `build` names the version of the game's files that a room runs, and `crashes` counts those of its game. */
+export type RoomStatus = RoomProgress & { build?: string; crashes?: number }
+
 /** `output` has a failed game's last lines. Only hosts see it, `hint` and `graphics`. */
-export type RoomStatus =
+type RoomProgress =
   | {
       step: Exclude<Step, 'queue'>
       heading?: string

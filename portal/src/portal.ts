@@ -18,7 +18,7 @@ import { followMerges } from './core/merged-games.ts'
 import { firstHost, invite } from './core/people.ts'
 import { expireUnused } from './core/unused-accounts.ts'
 import { usageOf } from './core/usage.ts'
-import { graphicsOf } from './core/views.ts'
+import { graphicsOf, namedOwner } from './core/views.ts'
 import { admittedIds } from './core/visitors.ts'
 import type { Services } from './http/context.ts'
 import { Exchange } from './http/exchange.ts'
@@ -26,6 +26,8 @@ import { closeLibrary, openLibrary } from './http/member-commands.ts'
 import { Rates } from './http/rates.ts'
 import { handle } from './http/routes.ts'
 import { Streams } from './http/streams.ts'
+import { inviteRequest } from './invites.ts'
+import type { InviteAnswer } from './invites.ts'
 import { maintenanceRequest } from './maintenance.ts'
 import type { Closing, MaintenanceState } from './maintenance.ts'
 import { Relays } from './relays/relays.ts'
@@ -37,7 +39,9 @@ import { groupsHeaderWarning } from './sign-in/proxy.ts'
 import { Audit, endRecord } from './state/audit.ts'
 import { Library } from './state/library.ts'
 import { PortalMetrics } from './state/metrics.ts'
+import { Turns } from './state/turns.ts'
 import { Warnings } from './state/warnings.ts'
+import { runInvite } from './terminal-invites.ts'
 
 /** How often sessions and relays are checked. A change in the backend also triggers a check at once. */
 const TICK_MS = 1_000
@@ -106,6 +110,7 @@ export class Portal implements AsyncDisposable {
       codes: new DeviceCodes(now),
       pairings: new Pairings(now),
       savesJobs: new SavesJobs(backend.homeJobs, now),
+      testerTurns: new Turns(),
       onError: (error) => this.#onError(error),
     }
     this.#streams = new Streams(this.#services)
@@ -176,14 +181,17 @@ export class Portal implements AsyncDisposable {
   }[] {
     const { accounts, play } = this.#services.library.state
     const rooms = this.#services.backend.rooms()
-    return [...play.sessions, ...play.queue].map(({ person, room, title, askedAt, startedAt, readyAt, pausedAt }) => ({
-      person: accounts.people.find(({ handle }) => handle === person)?.name ?? person,
-      game: title,
-      state: startedAt === undefined ? 'queued' : readyAt === undefined ? 'starting' : 'playing',
-      ...(pausedAt !== undefined && { paused: true }),
-      since: new Date(readyAt ?? startedAt ?? askedAt).toISOString(),
-      ...graphicsOf(room, rooms),
-    }))
+    return [...play.sessions, ...play.queue].map((session) => {
+      const { room, title, askedAt, startedAt, readyAt, pausedAt } = session
+      return {
+        person: namedOwner(accounts, session).name,
+        game: title,
+        state: startedAt === undefined ? 'queued' : readyAt === undefined ? 'starting' : 'playing',
+        ...(pausedAt !== undefined && { paused: true }),
+        since: new Date(readyAt ?? startedAt ?? askedAt).toISOString(),
+        ...graphicsOf(room, rooms),
+      }
+    })
   }
 
   /**
@@ -214,6 +222,17 @@ export class Portal implements AsyncDisposable {
     const { handle, secret } = await library.updateNow(({ accounts }, facts) => invite(firstHost(accounts), facts))
     audit.record({ actor: '', action: 'host-link', target: handle, address: '', result: 'ok' })
     return `/#invite=${secret}`
+  }
+
+  /**
+   * Invites a person or testers, or revokes a link for testers. It checks no rights, so expose it only to callers who may
+   * also call `hostInvite`.
+   * @param input an InviteRequest
+   * @param url the library's address for other people
+   * @throws {NestriError} with the reason for a refusal
+   */
+  async invite(input: unknown, url: string): Promise<InviteAnswer> {
+    return await runInvite(this.#services, checkMessage(inviteRequest, input), url.replace(/\/$/, ''))
   }
 
   /**

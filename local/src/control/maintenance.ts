@@ -1,25 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// How `nestri close` and `nestri open` reach the library: by the socket of `nestri host-link`, so with the same rights.
+// The channel of `nestri close` and `nestri open` on one machine.
 
 import type { MaintenanceChannel } from '@nestri/portal/maintenance'
-import { ExitError, printable, standardOutput } from '@nestri/runtime'
-import { readConfig } from '../config.ts'
-import { asServiceUser, sudoHint } from './service-user.ts'
-import { askAll, UNKNOWN_REQUEST } from './socket.ts'
+import { standardOutput } from '@nestri/runtime'
+import { libraryAsker } from './ask-library.ts'
 
 const POLL_MS = 500
 
-/** Under sudo, this gives up root for the system service's user. `ask` throws an ExitError if no library answers. */
+/** `ask` throws an ExitError if no library answers. */
 export function launcherChannel(signal: AbortSignal): MaintenanceChannel {
-  const config = asServiceUser(readConfig({ isQuiet: true }))
-  const ask: MaintenanceChannel['ask'] = async (request) => {
-    const reply = (await askAll(config.dataFolder, 'maintenance', request)).find(({ kind }) => kind === 'library')
-    if (reply === undefined)
-      throw new ExitError(1, `No library runs with the data in ${config.dataFolder}.${sudoHint(config)}`)
-    if ('answer' in reply) return reply.answer
-    const isOld = reply.problem === UNKNOWN_REQUEST
-    const problem = isOld ? 'an earlier release runs it. Restart it, or use Host → Now' : printable(reply.problem)
-    throw new ExitError(1, `The library cannot be closed or opened: ${problem}.`)
-  }
+  const ask = libraryAsker('maintenance', 'The library cannot be closed or opened')
   return { ask, pollMs: POLL_MS, print: (line) => standardOutput.write(`${line}\n`), signal }
 }

@@ -33,6 +33,7 @@ export interface Served {
   links?: () => Promise<Answers['links']>
   closed?: () => Status['closed']
   maintain?: Handlers['maintenance']
+  invite?: Handlers['invite']
 }
 
 /** Open it first, so that it answers while the launcher waits, and until the last game has saved. */
@@ -57,6 +58,11 @@ export class Presence implements AsyncDisposable {
         const { maintain } = presence.#serving()
         if (maintain === undefined) throw new Error('it is no library')
         return await maintain(request)
+      },
+      invite: async (request) => {
+        const { invite } = presence.#serving()
+        if (invite === undefined) throw new Error('it is no library')
+        return await invite(request)
       },
     }
     try {

@@ -10,7 +10,8 @@ import { createServer, request } from 'node:http'
 import type { IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { json, text } from 'node:stream/consumers'
-import type { MaintenanceRequest, MaintenanceState } from '@nestri/portal/maintenance'
+import type { InviteAnswer } from '@nestri/portal/invites'
+import type { MaintenanceState } from '@nestri/portal/maintenance'
 import { logFailure, makeFolder, messageOf } from '@nestri/runtime'
 import type { Status } from './status.ts'
 
@@ -19,6 +20,7 @@ export interface Answers {
   /** Links by their title. */
   links: Record<string, string[]>
   maintenance: MaintenanceState
+  invite: InviteAnswer
 }
 
 export type Handlers = { [Q in keyof Answers]: (body: unknown) => Promise<Answers[Q]> }
@@ -65,7 +67,7 @@ export async function serveControl(
 export async function askAll<Q extends keyof Answers>(
   dataFolder: string,
   question: Q,
-  body?: MaintenanceRequest,
+  body?: object,
 ): Promise<Reply<Answers[Q]>[]> {
   const path = join(dataFolder, 'control')
   await using folder = await open(path, constants.O_DIRECTORY).catch((error: NodeJS.ErrnoException) => {

@@ -64,6 +64,7 @@ export function servedLibrary(portal: Portal, host: Host, internet: Internet | u
     warnings: () => portal.warnings.map(({ message, hint }) => `${message} ${hint}`),
     closed: () => portal.closed,
     maintain: async (request) => await portal.maintain(request),
+    invite: async (request) => await portal.invite(request, url || publicOrigin(host, internet)),
     links: async () => ({ Host: [hostOrigin(host, internet, url) + (await portal.hostInvite())] }),
   }
 }

@@ -35,6 +35,7 @@ const OF_A_START: ReadonlySet<string> = new Set<ReasonOf<'PodScheduled' | 'Runne
   'AdmissionRefused',
   'LibraryUnavailable',
   'ImagePullFailed',
+  'NoImageVolumes',
   'NotRunnerImage',
   'InjectedContainerFailed',
   'ConfigError',
@@ -98,7 +99,7 @@ function startObstacle(observed: ObservedGame): Finding | undefined {
 
 /** A session keeps the spec that its game had at Play, so its fault says nothing about a corrected game. */
 function setupOf({ spec: { flavor, runner, resources, storage, pod } }: Room): unknown[] {
-  return [flavor, runner, resources, storage.library, storage.folders, pod]
+  return [flavor, runner, resources, storage.library, storage.folders, storage.files, pod]
 }
 
 function isCured(stored: Condition, { game, sessions, claim, collection, pods }: ObservedGame): boolean {

@@ -32,6 +32,7 @@ import { withHomeClass } from './home-room.ts'
 import { namedBy } from './informers.ts'
 import type { LibraryOptions } from './informers.ts'
 import { identityAnnotations } from './session-identity.ts'
+import { clusterTestProblem } from './test-problem.ts'
 
 const RETRY = { requeueAfterMs: 5_000 }
 
@@ -173,6 +174,8 @@ async function create(
   if (game === undefined) throw new Error(`there is no NestriGame ${wish.game}`)
   const { status, message } = gameAccepted(game, config)
   if (status === 'False') throw new Error(message)
+  const unfit = wish.isTester && clusterTestProblem(game.spec, sessionSpec(game.spec))
+  if (unfit !== undefined) throw new Error(`testers cannot play ${wish.game}: ${unfit}`)
   if (running >= (relay.spec.portal?.maxSessions ?? 0)) throw new Error('spec.portal.maxSessions is reached')
   const { name } = relay.metadata
   const labels = {

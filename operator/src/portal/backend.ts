@@ -17,6 +17,7 @@ import type { ManagedInformer } from '../kube/manager.ts'
 import { resources, resourceType } from '../kube/objects.ts'
 import type { KubeObject, ObjectKey } from '../kube/objects.ts'
 import { sharingRoomParts } from '../library/informers.ts'
+import { clusterTestProblem } from '../library/test-problem.ts'
 import { documentStore } from './document-store.ts'
 import type { ClusterDocument } from './document-store.ts'
 import { statusOf } from './room-status.ts'
@@ -125,6 +126,7 @@ function gameOf({ metadata, spec, status }: Game): PortalGame {
     ...(flavor === 'windows' && { hasPrefix: true }),
     // Launchers get a looser seccomp profile, and hold the logins of shops.
     hasRestrictedPod: flavor !== 'steam' && !runner.allowSandbox,
+    testProblem: clusterTestProblem(spec, room),
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,
     hasUnknownPlayers: metadata.annotations?.[UNKNOWN_PLAYERS_ANNOTATION] !== undefined,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves whoever can run a command in the portal's pod: they get the host's link, and can close and open the library. A
-// socket file is all that is open for it.
+// Serves whoever can run a command in the portal's pod: they get the host's link, can invite, and can close and open the
+// library. A socket file is all that is open for it.
 
 import { once } from 'node:events'
 import { rm } from 'node:fs/promises'
@@ -11,12 +11,12 @@ import { join } from 'node:path'
 import { json, text } from 'node:stream/consumers'
 import { ExitError, messageOf, waitFor } from '@nestri/runtime'
 
-type Question = 'host-link' | 'maintenance'
+type Question = 'host-link' | 'maintenance' | 'invite'
 type Reply = { answer: unknown } | { problem: string }
 
 const SOCKET = join(tmpdir(), 'nestri-portal.sock')
 /** The kubelet takes up to two minutes to give a running relay the portal's key. */
-const WAIT_MS = 150_000
+export const RELAY_KEY_WITHIN_MS = 150_000
 
 /** Answers commands until the result is disposed of. A handler gets the request's text. */
 export async function serveControl(
@@ -53,18 +53,20 @@ export async function printHostLink(): Promise<void> {
     reason = reply.problem
     return undefined
   }
-  const link = await waitFor(askForLink, { what: 'a link', deadlineMs: WAIT_MS, everyMs: 250 }).catch(() => {
-    throw new ExitError(1, `There is no link: ${reason}.`)
-  })
+  const link = await waitFor(askForLink, { what: 'a link', deadlineMs: RELAY_KEY_WITHIN_MS, everyMs: 250 }).catch(
+    () => {
+      throw new ExitError(1, `There is no link: ${reason}.`)
+    },
+  )
   process.stdout.write(`${link}\n`)
 }
 
 /**
- * Passes on a request of `nestri close` or `nestri open`, and prints the portal's answer. Both are JSON.
+ * Passes on a request of `nestri close`, `open` or `invite`, and prints the portal's answer. Both are JSON.
  * @throws {ExitError} 1 with the portal's reason for a refusal
  */
-export async function printMaintenance(body: string): Promise<void> {
-  const reply = await ask('maintenance', body)
+export async function printAnswer(question: Question, body: string): Promise<void> {
+  const reply = await ask(question, body)
   if ('problem' in reply) throw new ExitError(1, `${reply.problem}.`)
   process.stdout.write(`${JSON.stringify(reply.answer)}\n`)
 }

@@ -26,6 +26,8 @@ const ENDS: Partial<Record<string, EndReason>> = {
   RunnerEnded: 'quit',
 } satisfies Record<Exclude<ReasonOf<'Suspended'>, 'NotSuspended' | 'EvictedWhilePaused'>, EndReason>
 
+const REFUSALS: readonly string[] = ['InvalidSpec', 'AdmissionRefused', 'NoImageVolumes']
+
 /** The steps between `node` and `game`. */
 const STEPS: Partial<Record<string, Exclude<Step, 'queue'>>> = {
   HomeInUse: 'volume',
@@ -50,12 +52,24 @@ const STEPS: Partial<Record<string, Exclude<Step, 'queue'>>> = {
 } satisfies Partial<Record<ReasonOf<'PodScheduled' | 'RunnerReady' | 'RelayConnected'>, Step>>
 
 export function statusOf(room: Room): RoomStatus {
+  const { gameImage, gameCrashes } = room.status ?? {}
+  const build = buildName(gameImage ?? { reference: room.spec.storage.library.image ?? '' })
+  return { ...progressOf(room), ...(build && { build }), ...(gameCrashes?.count && { crashes: gameCrashes.count }) }
+}
+
+/** The tag and the beginning of the digest, as far as the image has them. */
+function buildName({ reference = '', digest = reference }: { reference?: string; digest?: string }): string {
+  const tag = /:([^:/@]{1,64})[^:/]*$/.exec(reference.replace(/@.*/, ''))?.[1]
+  return [tag, /sha256:[\da-f]{12}/.exec(digest)?.[0]].filter(Boolean).join(' ')
+}
+
+function progressOf(room: Room): RoomStatus {
   const { conditions, queue, gameStarted, gameOutput, encoder, gpu } = room.status ?? {}
   const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
   const reason = ENDS[reasonOf('Suspended')]
   if (reason !== undefined) return { step: 'ended', reason }
   if (reasonOf('Suspended') === 'EvictedWhilePaused') return { step: 'ready', isEvicted: true }
-  if (reasonOf('Ready') === 'Failed' || ['InvalidSpec', 'AdmissionRefused'].includes(reasonOf('PodScheduled')))
+  if (reasonOf('Ready') === 'Failed' || REFUSALS.includes(reasonOf('PodScheduled')))
     return {
       step: 'ended',
       reason: 'failed',

@@ -3,6 +3,7 @@
 // cluster. The portal shares the operator's image, but has its own pod and its own rights.
 
 import { Portal } from '@nestri/portal'
+import type { InviteRequest } from '@nestri/portal/invites'
 import { createSigner, RelayRefusal } from '@nestri/room'
 import type { Sign } from '@nestri/room'
 import { logFailure, messageOf, pause, untilAborted, waitFor } from '@nestri/runtime'
@@ -17,7 +18,7 @@ import { resources } from '../kube/objects.ts'
 import { VERSION } from '../version.ts'
 import { clusterBackend } from './backend.ts'
 import type { ClusterBackend } from './backend.ts'
-import { serveControl } from './control.ts'
+import { RELAY_KEY_WITHIN_MS, serveControl } from './control.ts'
 import { documentStore } from './document-store.ts'
 import type { ClusterDocument } from './document-store.ts'
 import { portalElection } from './election.ts'
@@ -25,7 +26,7 @@ import { ClusterHomeJobs } from './home-jobs.ts'
 import { CLOSED_ANNOTATION, libraryUrl } from './library-status.ts'
 
 const RETRY_MS = 1_000
-/** How long a maintenance request waits for the portal to start: long enough for a killed portal's Lease to expire. */
+/** How long a command waits for the portal to start: long enough for a killed portal's Lease to expire. */
 const START_WITHIN_MS = 20_000
 /** How often the stored documents are read again to notice a restore. The portal has no right to watch Secrets. */
 const RELOAD_MS = 3_000
@@ -61,17 +62,8 @@ export async function runPortal(
     signer = undefined
     unavailableReason = "the relay has not read the portal's key yet, which takes up to two minutes"
   })
-  const hostLink = async (): Promise<string> => {
-    if (portal.relays.openCount === 0) throw new Error(unavailableReason)
-    return await inviteHost(portal, config.portal.url || libraryUrl(backend.relay()?.status), name)
-  }
-  const maintenance = async (request: string): Promise<object> => {
-    // The pod reports ready before it holds the Lease, so a script's request may arrive before the portal starts.
-    await waitFor(() => portal.isStarted, { what: 'the portal', deadlineMs: START_WITHIN_MS }).catch(() => undefined)
-    if (!portal.isStarted) throw new Error(unavailableReason)
-    return await maintain(portal, backend.sessions, request)
-  }
-  stack.use(await serveControl({ 'host-link': hostLink, maintenance }))
+  const address = (): string => addressOf(backend, config, name)
+  stack.use(await serveControl(commandsOf(portal, backend.sessions, { address, reason: () => unavailableReason })))
   // The chart is installed before any relay exists, so the pod reports ready while `serve` waits for the relay.
   const findStartProblem = async (): Promise<string | undefined> =>
     backend.relay()?.spec.portal === undefined
@@ -108,9 +100,42 @@ async function claimDocuments(
   await homeJobs.reset()
 }
 
-async function inviteHost(portal: Portal, url: string | undefined, relay: string): Promise<string> {
+/** The library's address for links, without a slash at its end. */
+function addressOf(backend: ClusterBackend, config: OperatorConfig, relay: string): string {
+  const url = config.portal.url || libraryUrl(backend.relay()?.status)
   if (!url) throw new Error(`NestriRelay ${relay} has no ready pod with an address`)
-  return url.replace(/\/$/, '') + (await portal.hostInvite())
+  return url.replace(/\/$/, '')
+}
+
+/** @param reason says why the library is not served yet */
+function commandsOf(
+  portal: Portal,
+  sessions: ClusterDocument,
+  { address, reason }: Record<'address' | 'reason', () => string>,
+): Parameters<typeof serveControl>[0] {
+  // The pod reports ready before it holds the Lease, so a script's request may arrive before the portal starts.
+  const until = async (holds: () => boolean, deadlineMs: number): Promise<void> => {
+    await waitFor(holds, { what: 'the portal', deadlineMs }).catch(() => undefined)
+    if (!holds()) throw new Error(reason())
+  }
+  return {
+    'host-link': async () => {
+      if (portal.relays.openCount === 0) throw new Error(reason())
+      return address() + (await portal.hostInvite())
+    },
+    maintenance: async (request) => {
+      await until(() => portal.isStarted, START_WITHIN_MS)
+      return await maintain(portal, sessions, request)
+    },
+    invite: async (text) => {
+      const request = JSON.parse(text) as InviteRequest
+      // A link would lead nowhere before a relay serves the library, but a revocation must not wait for that.
+      const isRevocation = request.action === 'revoke-test-link'
+      if (isRevocation) await until(() => portal.isStarted, START_WITHIN_MS)
+      else await until(() => portal.relays.openCount > 0, RELAY_KEY_WITHIN_MS)
+      return await portal.invite(request, isRevocation ? '' : address())
+    },
+  }
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Session, State, Visitor } from './documents.ts'
 import type { Facts } from './facts.ts'
 import { wantedPlayer } from './group.ts'
 import { isOwnPhone } from './phones.ts'
+import { testerName } from './test-links.ts'
 import { devicePassId, guestName, guestOf, join, keepVisitors } from './visitors.ts'
 
 export type Admission = Pick<Pass, 'title' | 'system'> & Omit<Extract<TokenClaims, { use: 'pass' }>, 'use' | 'exp'>
@@ -69,6 +70,24 @@ export function admitGuest(
     ...layoutClaim(session, keyboardLayout, facts),
     ...(tab !== undefined && { viewer: hashOf(`${id} ${tab}`) }),
     ...(phone && { viewer: id, inputOnly: true }),
+  }
+}
+
+/** @throws {NestriError} ERR_NO_SESSION unless it is a tester's session that has left the queue */
+export function admitTester(
+  session: Session | undefined,
+  { keyboardLayout }: CommandBody<'test-pass'>,
+  facts: Facts,
+): Admission {
+  if (session?.test === undefined || session.startedAt === undefined) throw new NestriError('ERR_NO_SESSION')
+  return {
+    ...placeOf(session, session, facts),
+    ...layoutClaim(session, keyboardLayout, facts),
+    link: [session.pass],
+    viewer: session.pass,
+    name: testerName(session.test),
+    role: 'player',
+    owner: true,
   }
 }
 

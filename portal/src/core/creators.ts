@@ -5,7 +5,7 @@
 import type { Removal } from '@nestri/protocol/library'
 import { deviceId, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
-import type { Accounts, Device, Person, State } from './documents.ts'
+import type { Accounts, Device, Person, State, TestLink } from './documents.ts'
 
 /** A person, or only one of their devices. */
 export interface Creator {
@@ -44,6 +44,7 @@ export function previewRemoval({ accounts, play }: State, creator: Creator, nowM
       ({ hash, phone, device = '' }) => (hash ?? phone) !== undefined && (endsWhole || ids.has(device)),
     )
   })
+  const testLinks = testLinksOf(accounts, creator).length
   return {
     devices: devices
       .filter(({ device }) => device.hash !== creator.device?.hash && isValid(device, nowMs))
@@ -52,12 +53,13 @@ export function previewRemoval({ accounts, play }: State, creator: Creator, nowM
       .filter(({ invite }) => (invite?.until ?? 0) > nowMs)
       .map(({ name }) => name),
     guestLinks: guestLinks.length,
+    ...(testLinks > 0 && { testLinks }),
   }
 }
 
 /**
- * Signs out the device, or all devices of the person, with their unused invites and the devices that they admitted as that
- * person or as a host. Invited players stay. `decide` then drops the guest links.
+ * Signs out the device, or all devices of the person, with their unused invites, their links for testers, and the devices
+ * that they admitted as that person or as a host. Invited players stay. `decide` then drops the guest links.
  */
 export function revoke(accounts: Accounts, creator: Creator): void {
   for (const { person, device } of revokedDevices(accounts, creator))
@@ -86,6 +88,11 @@ export function revokeAtDemotion(accounts: Accounts, person: Person): void {
 
 function revokeInvites(accounts: Accounts, creator: Creator): void {
   for (const person of invitedBy(accounts, creator)) delete person.invite
+  for (const link of testLinksOf(accounts, creator)) link.ended = 'revoked'
+}
+
+function testLinksOf({ testLinks = [] }: Accounts, creator: Creator): TestLink[] {
+  return testLinks.filter(({ ended, creators }) => ended === undefined && creators?.includes(keyOf(creator)))
 }
 
 function revokedDevices({ people }: Accounts, creator: Creator): Caller[] {

@@ -4,7 +4,7 @@
 // The portal creates no rooms itself. It stores a *wish* for each session, and the operator or the launcher starts a
 // room for each wish.
 
-import type { Person, Session, State } from './documents.ts'
+import type { Accounts, Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
 import { editOf } from './games.ts'
@@ -12,10 +12,11 @@ import { followPlayers } from './group.ts'
 import { abandonedAtMs, followWanted, isInstaller, untouchedAtMs } from './idle.ts'
 import { count, countedUntilMs, leftMs } from './minutes.ts'
 import { followPause, pauseLimitMs } from './pauses.ts'
-import { findPerson, homeOf, maySee } from './people.ts'
+import { homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
 import { applyVideoRules } from './session-video.ts'
 import { endSession, maxSessions, startUnattended } from './sessions.ts'
+import { closeTestLinks, countTest, isOpen, linkOf, ownerOf, testObstacle } from './test-links.ts'
 import { followGpu } from './usage.ts'
 import { dropStaleVisitors } from './visitors.ts'
 
@@ -34,7 +35,7 @@ export function decide(state: State, facts: Facts): void {
   // Handle queued sessions first. Idle sessions end sooner while somebody waits, so a queued session that ends now must
   // be gone before the running ones are checked.
   for (const session of [...play.queue, ...play.sessions]) {
-    const owner = people.get(session.person)
+    const owner = session.test === undefined ? people.get(session.person) : ownerOf(accounts, session)
     if (owner !== undefined) followPause(accounts.limits, owner, session, facts)
     const end = owner === undefined ? { reason: 'removed' as const } : reasonToEnd(state, owner, session, facts)
     if (end !== undefined) endSession(state, session, end, facts)
@@ -43,6 +44,7 @@ export function decide(state: State, facts: Facts): void {
   // An ended session keeps its place while its room exists, or while its stored wish could still create the room.
   const closing = play.closing.filter(({ room }) => facts.rooms.has(room) || facts.isWishStored(room))
   if (closing.length < play.closing.length) play.closing = closing
+  closeTestLinks(state, facts.nowMs)
   startUnattended(state, facts)
   startQueued(state, facts)
 }
@@ -50,10 +52,9 @@ export function decide(state: State, facts: Facts): void {
 /** Returns why the session must end now, or undefined if it continues. */
 function reasonToEnd({ accounts, play }: State, owner: Person, session: Session, facts: Facts): End | undefined {
   const { nowMs } = facts
-  const game = facts.games.get(session.game)
-  // A started session continues if its game is missing from the list, as while the game's file is being edited.
-  const mustCheckAccess = game !== undefined || session.startedAt === undefined
-  if (mustCheckAccess && !maySee(accounts, owner, game)) return { reason: 'removed' }
+  if (!mayPlay(accounts, owner, session, facts)) return { reason: 'removed' }
+  const link = linkOf(accounts, session)
+  if (link !== undefined && !isOpen(link, nowMs)) return { reason: 'time' }
   // A room may stop while the change that ends its session is still being stored. Do not end the session for that: if
   // the change switches to another game, it needs this session's group of players.
   const roomReason = facts.isWithdrawing(session.room) ? undefined : reasonFromRoom(session, facts)
@@ -65,6 +66,14 @@ function reasonToEnd({ accounts, play }: State, owner: Person, session: Session,
   if (leftMs(accounts.limits, owner, session, nowMs) <= 0 && !isInstaller(session, facts)) return { reason: 'time' }
   if (nowMs >= untouchedAtMs(session, facts)) return { reason: 'untouched' }
   return nowMs >= abandonedAtMs({ accounts, play }, session, facts) ? { reason: 'idle' } : undefined
+}
+
+function mayPlay(accounts: Accounts, owner: Person, session: Session, facts: Facts): boolean {
+  const game = facts.games.get(session.game)
+  // A started session continues if its game is missing from the list, as while the game's file is being edited.
+  if (game === undefined && session.startedAt !== undefined) return true
+  if (session.test === undefined) return maySee(accounts, owner, game)
+  return testObstacle(accounts, session.game, facts) === undefined
 }
 
 /** Returns a reason to end the session if its room has ended, was deleted, or was never created. */
@@ -103,6 +112,7 @@ function updateSession(state: State, owner: Person, session: Session, facts: Fac
   const minSeconds = pausedAt === undefined ? 0 : session.seconds
   const isLimited = Number.isFinite(maxLengthMs) && !isInstaller(session, facts)
   session.seconds = isLimited ? Math.max(minSeconds, Math.ceil(maxLengthMs / 1_000)) : 0
+  if (session.startedAt !== undefined) countTest(state.accounts, session, facts)
   dropStaleVisitors(state.accounts, session, facts)
   followPlayers(session, facts)
   followWanted(state, session, facts)
@@ -115,9 +125,9 @@ function startQueued(state: State, facts: Facts): void {
   let freePlaces = maxSessions(state, facts) - takenPlaces.size
   for (const session of [...play.queue]) {
     const game = facts.games.get(session.game)
-    const owner = findPerson(accounts, session.person)
     if (freePlaces <= 0) return
-    if (game === undefined || owner === undefined) continue
+    const owner = ownerOf(accounts, session)
+    if (game === undefined || owner === undefined || isLinkBusy(state, session)) continue
     const usesHostHome = game.home.of === 'host'
     // Skip a session whose person or home is still in another room, and let later sessions start. The skipped session
     // loses nothing: it stays ahead in the queue, and the other room frees a place when it ends.
@@ -131,7 +141,7 @@ function startQueued(state: State, facts: Facts): void {
     applyGameSettings(state, session)
     play.sessions.push({
       ...session,
-      home: homeOf(owner, game, accounts.homeOwners),
+      home: session.test === undefined ? homeOf(owner, game, accounts.homeOwners) : '',
       ...(accounts.graphics && { graphics: { ...accounts.graphics } }),
       ...(accounts.savesLimits && { savesLimits: { ...accounts.savesLimits } }),
       usesHostHome,
@@ -139,6 +149,13 @@ function startQueued(state: State, facts: Facts): void {
     })
     facts.report({ type: 'start', person: session.person, game: game.id, waitedMs: facts.nowMs - session.askedAt })
   }
+}
+
+/** Whether a tester's link already has all the rooms that it may have at once. */
+function isLinkBusy({ accounts, play }: State, session: Session): boolean {
+  const link = linkOf(accounts, session)
+  if (link === undefined) return false
+  return [...play.sessions, ...play.closing].filter(({ test }) => test?.link === link.id).length >= link.limits.sessions
 }
 
 /** Copies the host's settings for the game into the session. */

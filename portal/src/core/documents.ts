@@ -63,6 +63,26 @@ const person = v.object({
   unusedSince: v.exactOptional(v.number()),
 })
 
+const testLink = v.object({
+  id: v.string(),
+  hash,
+  game: v.string(),
+  title: v.string(),
+  creators,
+  until: v.number(),
+  limits: v.object({ visitors: v.number(), minutes: v.number(), sessions: v.number() }),
+  /** Once set, it stays, even if the clock is set back. */
+  ended: v.exactOptional(v.picklist(['expired', 'revoked'])),
+  /** Those who have pressed Play. */
+  visitors: v.number(),
+  /** By handle: their number from 1, their playing time, and how their last session ended. Emptied after the end. */
+  testers: v.record(
+    v.string(),
+    v.object({ number: v.number(), ms: v.number(), end: v.exactOptional(v.picklist(END_REASONS)) }),
+  ),
+  builds: v.array(v.object({ name: v.string(), visits: v.number(), ms: v.number(), crashes: v.number() })),
+})
+
 export const accountsDocument = v.object({
   version: v.literal(1),
   people: v.pipe(
@@ -93,6 +113,8 @@ export const accountsDocument = v.object({
   ),
   /** The proxy's user header at the time when a host confirmed the default groups header. */
   groupsTrustedWith: v.exactOptional(v.string()),
+  /** The oldest first. */
+  testLinks: v.exactOptional(v.array(testLink)),
 })
 
 /** From 0: the last number in the room, or the one to ask for in a new room. */
@@ -143,6 +165,16 @@ const session = v.object({
   screen: v.exactOptional(v.object({ device: v.string(), isOnly: v.boolean() })),
   /** Since when somebody waits for its place. Set only if it has visitors. */
   wantedAt: v.exactOptional(v.number()),
+  /** Set for a tester, whose `person` has no account. `earlierMs` is what they played before this session. */
+  test: v.exactOptional(
+    v.object({
+      link: v.string(),
+      number: v.number(),
+      earlierMs: v.number(),
+      /** What the link's statistics have of this session. */
+      counted: v.exactOptional(v.object({ build: v.string(), crashes: v.number() })),
+    }),
+  ),
 })
 
 export const sessionsDocument = v.object({
@@ -150,7 +182,7 @@ export const sessionsDocument = v.object({
   sessions: v.array(session),
   queue: v.array(session),
   /** Ended sessions whose game may still be saving. They keep their place and their home. */
-  closing: v.array(v.pick(session, ['person', 'room', 'usesHostHome'])),
+  closing: v.array(v.pick(session, ['person', 'room', 'usesHostHome', 'test'])),
   /** The id of the last unattended installer that was started, which is not started again. */
   startedInstaller: v.exactOptional(v.string()),
   ended: v.array(
@@ -165,6 +197,7 @@ export const sessionsDocument = v.object({
 
 export type Device = v.InferOutput<typeof device>
 export type Person = v.InferOutput<typeof person>
+export type TestLink = v.InferOutput<typeof testLink>
 export type Visitor = v.InferOutput<typeof visitor>
 export type Session = v.InferOutput<typeof session>
 export type Accounts = v.InferOutput<typeof accountsDocument>

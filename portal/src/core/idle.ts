@@ -7,7 +7,7 @@ import { MINUTE_MS } from './facts.ts'
 import type { Facts } from './facts.ts'
 import { pauseLimitMs } from './pauses.ts'
 import { maxSessions } from './sessions.ts'
-import { isInTheWay } from './shortages.ts'
+import { isInTheWay, yieldsTo } from './shortages.ts'
 
 /** How long an owner may be away: if nobody waits, and otherwise. The latter also holds in the queue. */
 const AWAY_MS = { alone: 5 * MINUTE_MS, contended: 2 * MINUTE_MS }
@@ -66,8 +66,11 @@ export function isWanted(state: State, session: Session, facts: Facts): boolean 
   if (session.startedAt === undefined) return true
   if (session.usesHostHome && queue.some(({ game }) => facts.games.get(game)?.home.of === 'host')) return true
   if (isInTheWay(sessions, session, facts)) return true
-  const waitsForGpu = sessions.some(({ room }) => 'position' in (facts.rooms.get(room) ?? {}))
-  return waitsForGpu || (queue.length > 0 && sessions.length + queue.length > maxSessions(state, facts))
+  if (sessions.some((other) => yieldsTo(session, other) && 'position' in (facts.rooms.get(other.room) ?? {})))
+    return true
+  const waiting = queue.filter((other) => yieldsTo(session, other))
+  if (session.test !== undefined && waiting.some(({ test }) => test?.link === session.test?.link)) return true
+  return waiting.length > 0 && sessions.length + waiting.length > maxSessions(state, facts)
 }
 
 /** A phone shows no game, so it counts only while the owner has a page open, as when choosing the next game. */

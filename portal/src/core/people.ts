@@ -14,7 +14,8 @@ import { DAY_MS, newSecret, refusal } from './facts.ts'
 import type { Facts } from './facts.ts'
 
 const INVITE_MS = 7 * DAY_MS
-const PROVIDER_HANDLE = /^id-[a-f\d]{20}$/
+/** Those of a provider's people, and of testers. */
+const RESERVED_HANDLE = /^(id-[a-f\d]{20}|tester-[a-f\d]{16})$/
 
 export function findPerson({ people }: Accounts, handle: string | undefined): Person | undefined {
   return people.find((person) => person.handle === handle)
@@ -170,7 +171,7 @@ function assertHasHost({ people }: Accounts): void {
 }
 
 function isTaken(accounts: Accounts, handle: string): boolean {
-  return PROVIDER_HANDLE.test(handle) || accounts.retired.includes(handle) || findPerson(accounts, handle) !== undefined
+  return RESERVED_HANDLE.test(handle) || accounts.retired.includes(handle) || findPerson(accounts, handle) !== undefined
 }
 
 function freeHandle(accounts: Accounts, name: string, homes: readonly string[] = []): string {

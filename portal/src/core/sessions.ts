@@ -3,6 +3,7 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { CommandBody, PlayerScreen } from '@nestri/protocol/library'
+import type { Game } from '../backend.ts'
 import type { Person, Play, Session, State } from './documents.ts'
 import { MINUTE_MS, newPassId, refusal } from './facts.ts'
 import type { End, Facts } from './facts.ts'
@@ -10,6 +11,7 @@ import { isForHosts, problemFor } from './games.ts'
 import { carryGroup } from './group.ts'
 import { count, countedUntilMs, leftTodayMs } from './minutes.ts'
 import { findPerson, maySee } from './people.ts'
+import { countTest } from './test-links.ts'
 import { usageOf } from './usage.ts'
 
 const MAX_ENDED = 100
@@ -50,9 +52,18 @@ export function play(state: State, person: Person, request: PlayRequest, facts: 
     throw new NestriError('ERR_HAS_SESSION', { title: before.title })
   if (before !== undefined) endSession(state, before, { reason: 'left' }, facts)
   dismiss(state.play, person.handle)
-  const session: Session = {
-    person: person.handle,
-    game: id,
+  const session = newSession(person.handle, game, request, facts)
+  if (before !== undefined && keepGroup === true) carryGroup(state.accounts, before, session, facts)
+  const { queue } = state.play
+  // Members go ahead of all testers.
+  queue.splice(queue.findLastIndex(({ test }) => test === undefined) + 1, 0, session)
+}
+
+/** A session for the queue. It checks no rights. */
+export function newSession(person: string, game: Game, request: PlayRequest, facts: Facts): Session {
+  return {
+    person,
+    game: game.id,
     room: `portal-${facts.random(6).toString('hex')}`,
     home: '',
     seconds: 0,
@@ -65,8 +76,6 @@ export function play(state: State, person: Person, request: PlayRequest, facts: 
     isOpen: false,
     visitors: [],
   }
-  if (before !== undefined && keepGroup === true) carryGroup(state.accounts, before, session, facts)
-  state.play.queue.push(session)
 }
 
 /** Queues an installer that needs nobody, as soon as its host has no other session. */
@@ -95,7 +104,7 @@ function wishesOf(request: PlayRequest): Partial<Session> {
 }
 
 export function endSession({ accounts, play }: State, session: Session, end: End, facts: Facts): void {
-  const { person, game, title, room, usesHostHome, readyAt } = session
+  const { person, game, title, room, usesHostHome, readyAt, test } = session
   const owner = findPerson(accounts, person)
   let endMs = facts.nowMs
   if (owner !== undefined && readyAt !== undefined) {
@@ -106,11 +115,12 @@ export function endSession({ accounts, play }: State, session: Session, end: End
     endMs = Math.min(endMs, latestMs)
     count(accounts.limits, owner, session, endMs)
   }
-  if (session.startedAt !== undefined) play.closing.push({ person, room, usesHostHome })
+  countTest(accounts, session, facts, end.reason)
+  if (session.startedAt !== undefined) play.closing.push({ person, room, usesHostHome, ...(test && { test }) })
   play.sessions = play.sessions.filter((other) => other.room !== room)
   play.queue = play.queue.filter((other) => other.room !== room)
   const detail = detailFor(owner, end)
-  if (end.reason !== 'left')
+  if (end.reason !== 'left' && test === undefined)
     play.ended = [...play.ended, { person, title, reason: end.reason, ...detail }].slice(-MAX_ENDED)
   facts.report({ ...end, type: 'end', person, game, usage: usageOf(session, endMs) })
 }

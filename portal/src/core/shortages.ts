@@ -5,11 +5,16 @@ import type { Shortage } from '../backend.ts'
 import type { Session } from './documents.ts'
 import type { Facts } from './facts.ts'
 
+/** Whether an unused session gives way if `other` waits. A member's session never ends for a tester. */
+export function yieldsTo(session: Session, other: Session): boolean {
+  return session.test !== undefined || other.test === undefined
+}
+
 /** Whether this paused session is among those whose end lets a waiting one start. */
 export function isInTheWay(sessions: readonly Session[], session: Session, { rooms }: Pick<Facts, 'rooms'>): boolean {
   if (session.pausedAt === undefined) return false
-  return sessions.some(({ room }) => {
-    const status = rooms.get(room)
+  return sessions.some((other) => {
+    const status = yieldsTo(session, other) ? rooms.get(other.room) : undefined
     const options = status?.step === 'ended' ? [] : (status?.shortages ?? [])
     const lastPauseMs = (chosen: readonly Session[]): number => chosen.at(-1)?.pausedAt ?? 0
     const [best] = options

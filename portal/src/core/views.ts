@@ -24,6 +24,7 @@ import { leftMs, leftTodayMs, playedTodayMs } from './minutes.ts'
 import { findPerson, maySee } from './people.ts'
 import { showingDevice } from './phones.ts'
 import { maxSessions, sessionOf } from './sessions.ts'
+import { ownerOf, testerName } from './test-links.ts'
 import { accessOf, findVisitor, guestName } from './visitors.ts'
 
 /** How long before a session ends by itself its visitors are told. */
@@ -55,7 +56,8 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
     ...(closed && { closed: { message: closed.message, endsUnixMs: closed.endsAt } }),
     friends: [...state.play.sessions, ...state.play.queue]
       .filter((one) => one.readyAt !== undefined || findVisitor(one, caller)?.hasFollowed)
-      .filter((one) => one !== session && maySee(state.accounts, person, facts.games.get(one.game)))
+      .filter((one) => one !== session && one.test === undefined)
+      .filter((one) => maySee(state.accounts, person, facts.games.get(one.game)))
       .map((one) => friendView(state, one, caller, facts)),
   }
 }
@@ -119,8 +121,13 @@ export function hintOf(room: string, rooms: Facts['rooms']): { hint?: string } {
   return hint === undefined ? {} : { hint }
 }
 
-export function named(accounts: Accounts, handle: string): Named {
+function named(accounts: Accounts, handle: string): Named {
   return { handle, name: findPerson(accounts, handle)?.name ?? handle }
+}
+
+/** Also for a tester, who has no account. */
+export function namedOwner(accounts: Accounts, { person, test }: Session): Named {
+  return test === undefined ? named(accounts, person) : { handle: person, name: testerName(test) }
 }
 
 function progressOf(
@@ -147,6 +154,8 @@ function progressOf(
     return { step: 'queue', detail: 'Your last game is still saving.' }
   if (facts.games.get(session.game)?.home.of === 'host' && sessions.some(({ usesHostHome }) => usesHostHome))
     return { step: 'queue', position, detail: "One person at a time can play from the host's own games." }
+  // Members may still go ahead of a tester, so no time can be promised.
+  if (session.test !== undefined) return { step: 'queue', position }
   const ends = sessions.map((one) => endMs(state, one, facts)).sort((a, b) => a - b)
   const latestUnixMs = ends[sessions.length - maxSessions(state, facts) + position - 1] ?? Infinity
   return { step: 'queue', position, ...(latestUnixMs < Infinity && { latestUnixMs }) }
@@ -154,7 +163,7 @@ function progressOf(
 
 function endMs({ accounts }: State, session: Session, { nowMs }: Facts): number {
   const isCounted = session.seconds > 0 && session.readyAt !== undefined && session.pausedAt === undefined
-  const owner = isCounted ? findPerson(accounts, session.person) : undefined
+  const owner = isCounted ? ownerOf(accounts, session) : undefined
   return owner === undefined ? Infinity : nowMs + leftMs(accounts.limits, owner, session, nowMs)
 }
 

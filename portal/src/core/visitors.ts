@@ -15,9 +15,9 @@ import { findPerson, maySee } from './people.ts'
 
 const MAX_VISITORS = 32
 
-/** The running session of `owner`, if the caller may know of it. */
+/** The running session of `owner`, if the caller may know of it. Nobody visits a tester. */
 export function visibleSession({ accounts, play }: State, { person }: Caller, owner: string, facts: Facts): Session {
-  const session = play.sessions.find((one) => one.person === owner)
+  const session = play.sessions.find((one) => one.person === owner && one.test === undefined)
   if (session !== undefined && (owner === person.handle || maySee(accounts, person, facts.games.get(session.game))))
     return session
   throw new NestriError('ERR_NO_SESSION')

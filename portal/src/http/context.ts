@@ -19,6 +19,7 @@ import type { Pairings } from '../sign-in/pairings.ts'
 import type { Audit } from '../state/audit.ts'
 import type { Change, Library } from '../state/library.ts'
 import type { PortalMetrics } from '../state/metrics.ts'
+import type { Turns } from '../state/turns.ts'
 import type { Warnings } from '../state/warnings.ts'
 import type { Exchange } from './exchange.ts'
 import type { Rates } from './rates.ts'
@@ -38,6 +39,8 @@ export interface Services {
   codes: DeviceCodes
   pairings: Pairings
   savesJobs: SavesJobs
+  /** The testers whose Play is being stored. */
+  testerTurns: Turns
   oidc: Oidc | undefined
   now: () => number
   log: Logger

@@ -21,16 +21,18 @@ import { removePin, setPin } from '../core/pins.ts'
 import { hasMinutes } from '../core/playing-along.ts'
 import { dismiss, endSession, isRepeated, play, sessionOf } from '../core/sessions.ts'
 import type { PlayRequest } from '../core/sessions.ts'
+import { addTestLink, revokeTestLink } from '../core/test-links.ts'
 import { addGuestLink, answer, ask, removeVisitor, setOpen, visibleSession } from '../core/visitors.ts'
 import { applyChange, authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
 import type { CoverCommand } from './cover-commands.ts'
 import { storeCover } from './covers.ts'
 import type { ProgramCommand } from './program-commands.ts'
+import type { TesterCommand } from './tester-commands.ts'
 
 export type MemberCommand = Exclude<
   Command,
-  keyof typeof publicCommands | SavesCommand | PairingCommand | ProgramCommand | CoverCommand
+  keyof typeof publicCommands | SavesCommand | PairingCommand | ProgramCommand | CoverCommand | TesterCommand
 >
 
 interface Change extends Context, Caller {
@@ -194,6 +196,11 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     target: person,
     result: invite(personOf(change.state.accounts, person), change.facts, creators(change)),
   }),
+  'add-test-link': (body, change) => ({
+    target: describe(body),
+    result: addTestLink(change.state.accounts, body, change.facts, creators(change)),
+  }),
+  'revoke-test-link': ({ id }, { state }) => ({ target: revokeTestLink(state.accounts, (link) => link.id === id) }),
   'edit-person': (body, { state }) => {
     editPerson(state.accounts, body)
     const { person, limits, ...rest } = body

@@ -26,6 +26,8 @@ const GATEWAY: Refusals = Object.fromEntries(
   [...Object.keys(HOSTS), 'host'].filter((kind) => kind !== 'gateway').map((kind) => [kind, 'ERR_GATEWAY_SECRET']),
 )
 
+const WRONG_TEST_LINK = { secret: 'wrong', tester: 'a'.repeat(16) }
+
 /** The outcome is that of all other callers. An error there comes from the handler, so the caller was let through. */
 const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: string]> = {
   me: [ANYBODY, {}, 'ok'],
@@ -42,6 +44,10 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'guest-pass': [ANYBODY, { secret: 'wrong' }, 'ERR_GUEST_LINK'],
   'read-guest': [ANYBODY, { secret: 'wrong' }, 'ERR_GUEST_LINK'],
   'join-phone': [ANYBODY, { code: 'wrong' }, 'ERR_PHONE_CODE'],
+  'read-test': [ANYBODY, WRONG_TEST_LINK, 'ERR_TEST_LINK'],
+  'play-test': [ANYBODY, WRONG_TEST_LINK, 'ERR_TEST_LINK'],
+  'test-pass': [ANYBODY, WRONG_TEST_LINK, 'ERR_TEST_LINK'],
+  'end-test': [ANYBODY, WRONG_TEST_LINK, 'ERR_TEST_LINK'],
   switch: [
     {
       ...DEVICES,
@@ -97,6 +103,8 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'read-handle': [HOSTS, { name: 'Eve' }, 'ok'],
   invite: [HOSTS, { name: 'Eve' }, 'ok'],
   'invite-again': [HOSTS, { person: 'host' }, 'ok'],
+  'add-test-link': [HOSTS, { game: 'own' }, 'ERR_LIBRARY_STATE'],
+  'revoke-test-link': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'edit-person': [HOSTS, { person: 'ada', role: 'host' }, 'ok'],
   'remove-pin': [HOSTS, { person: 'ada' }, 'ok'],
   'trust-groups-header': [HOSTS, {}, 'ok'],

@@ -9,6 +9,7 @@ import {
   playerCommands,
   PORTAL_PATH,
   publicCommands,
+  testerCommands,
 } from '@nestri/protocol/library'
 import type { Command, Greeting } from '@nestri/protocol/library'
 import { isHost } from '../core/devices.ts'
@@ -30,8 +31,16 @@ import { findRoute, needsSignIn, ROUTES } from './route-table.ts'
 import type { GetPath, RoutePath } from './route-table.ts'
 import { SAVES_HANDLERS, serveSavesFile } from './saves-commands.ts'
 import type { Streams } from './streams.ts'
+import { TESTER_HANDLERS } from './tester-commands.ts'
 
-const SCHEMAS = { ...publicCommands, ...playerCommands, ...accountCommands, ...hostCommands, ...gatewayCommands }
+const SCHEMAS = {
+  ...publicCommands,
+  ...testerCommands,
+  ...playerCommands,
+  ...accountCommands,
+  ...hostCommands,
+  ...gatewayCommands,
+}
 /** Refusals with these codes stay out of the audit log, because they say nothing about a person or a secret. */
 const UNAUDITED_CODES = /^ERR_(TOO_OFTEN|SIGNED_OUT|PROFILE_LOCKED|PORTAL_ORIGIN|PAIRING_GONE|MESSAGE_)/
 /** Limits how much of a client's path an error quotes. */
@@ -102,6 +111,7 @@ async function runCommand(context: Context, command: Command): Promise<object> {
   if (isKeyOf(PROGRAM_HANDLERS, command)) return await PROGRAM_HANDLERS[command](body, context)
   if (isKeyOf(COVER_HANDLERS, command)) return COVER_HANDLERS[command](context)
   if (isKeyOf(PUBLIC_HANDLERS, command)) return await PUBLIC_HANDLERS[command](body, context)
+  if (isKeyOf(TESTER_HANDLERS, command)) return await TESTER_HANDLERS[command](body, context)
   return await runMemberCommand(command, body, context)
 }
 

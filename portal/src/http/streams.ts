@@ -12,7 +12,8 @@ import { DAY_MS } from '../core/facts.ts'
 import type { Facts } from '../core/facts.ts'
 import { countUnshared, foundGames, foundViews, gameViews, sandboxViews } from '../core/game-views.ts'
 import { groupsOf } from '../core/people.ts'
-import { graphicsOf, hintOf, libraryState, named, personViews, sessionView } from '../core/views.ts'
+import { testLinkViews } from '../core/test-links.ts'
+import { graphicsOf, hintOf, libraryState, namedOwner, personViews, sessionView } from '../core/views.ts'
 import { isGroupsHeaderUntrusted } from '../sign-in/proxy.ts'
 import type { Services, SignedIn } from './context.ts'
 
@@ -167,7 +168,7 @@ export class Streams implements Disposable {
     return {
       sessions: [...state.play.sessions, ...state.play.queue].map((session) => ({
         ...sessionView(state, session, facts),
-        owner: named(state.accounts, session.person),
+        owner: namedOwner(state.accounts, session),
         ...graphicsOf(session.room, facts.rooms),
         ...hintOf(session.room, facts.rooms),
       })),
@@ -187,6 +188,7 @@ export class Streams implements Disposable {
       ...(backend.folders && { folders: backend.folders.list() }),
       ...(install && { install }),
       systems: (this.#catalog.systems ??= countSystems(foundGames(facts))),
+      ...(state.accounts.testLinks && { testLinks: testLinkViews(state.accounts, facts) }),
       audit: audit.entries,
     }
   }

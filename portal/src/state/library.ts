@@ -19,7 +19,7 @@ import { StoredDocument } from './stored-document.ts'
 
 /** A Secret or ConfigMap holds 1 MiB. The rest is for what `decide` adds, which cannot be refused. */
 const MAX_DOCUMENT_BYTES = 1_000_000
-/** Newcomers, edits and favourites are refused earlier, so that those who have an account can still sign in. */
+/** Newcomers, testers, edits and favourites are refused earlier, so that those who have an account can still sign in. */
 const MAX_BYTES_WITH_ADDITION = 900_000
 /** A working store has a change before its caller is answered. One that hangs delays the answer only by this. */
 const ANSWER_WITHIN_MS = 200
@@ -300,8 +300,9 @@ function vanished({ name }: DocumentStore): NestriError {
 
 function assertFits({ before, after }: Draft<unknown>, part: Part): void {
   const bytesOf = (state: State): number => Buffer.byteLength(JSON.stringify(state[part]))
-  const entriesOf = ({ accounts: { people, edits = [] } }: State): number =>
-    people.reduce((sum, { favourites = [] }) => sum + 1 + favourites.length, edits.length)
+  const entriesOf = ({ accounts: { people, edits = [], testLinks = [] } }: State): number =>
+    people.reduce((sum, { favourites = [] }) => sum + 1 + favourites.length, edits.length) +
+    testLinks.reduce((sum, { visitors }) => sum + 1 + visitors, 0)
   const hasAddition = part === 'accounts' && entriesOf(after) > entriesOf(before)
   const maxBytes = hasAddition ? MAX_BYTES_WITH_ADDITION : MAX_DOCUMENT_BYTES
   if (after[part] !== before[part] && bytesOf(after) > maxBytes && bytesOf(after) > bytesOf(before))

@@ -19,12 +19,16 @@ export class Presence {
 
   /** Replaces who is here, and returns whether that is a change. */
   set(ids: Iterable<string>): boolean {
-    const [before, nowMs] = [this.#here, this.#now()]
+    const before = this.#here
     this.#here = new Set(ids)
     const gone = [...before].filter((id) => !this.#here.has(id))
-    for (const [id, atMs] of this.#leftMs) if (nowMs - atMs > REMEMBER_MS) this.#leftMs.delete(id)
-    for (const id of gone) this.#leftMs.set(id, nowMs)
+    this.#note(gone)
     return gone.length > 0 || before.size !== this.#here.size
+  }
+
+  /** Notes somebody who asks from time to time, and has no lasting connection. */
+  touch(id: string): void {
+    this.#note([id])
   }
 
   isHere(id: string): boolean {
@@ -34,5 +38,11 @@ export class Presence {
   /** Infinity while they are here. */
   seenMs(id: string): number {
     return this.#here.has(id) ? Infinity : (this.#leftMs.get(id) ?? this.#startedMs)
+  }
+
+  #note(ids: readonly string[]): void {
+    const nowMs = this.#now()
+    for (const [id, atMs] of this.#leftMs) if (nowMs - atMs > REMEMBER_MS) this.#leftMs.delete(id)
+    for (const id of ids) this.#leftMs.set(id, nowMs)
   }
 }

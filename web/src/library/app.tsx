@@ -26,6 +26,7 @@ import { Home } from './screens/home.tsx'
 import { AcceptInvite, ConfirmCode, Refused, SignIn, Waiting, WhoPlays } from './screens/sign-in.tsx'
 import { OwnSession } from './session/own-session.tsx'
 import { PhoneVisit, ScannedCode } from './session/phone.tsx'
+import { TestVisit } from './session/test-visit.tsx'
 import { FriendVisit, GuestVisit } from './session/visit.tsx'
 
 export function openLibrary(root: HTMLElement): void {
@@ -62,17 +63,21 @@ export function openLibrary(root: HTMLElement): void {
 
 function screen(): VNode | null {
   const { greeting, state, games } = store
-  const [guest, invite] = [fragment('guest'), fragment('invite')]
+  const [guest, invite, test] = [fragment('guest'), fragment('invite'), fragment('test')]
   if (greeting === undefined) return loading()
-  const lack =
-    guest !== undefined || ['play', 'watch'].some((name) => query(name) !== null) ? browserProblem() : undefined
+  const lack = needsVideo() ? browserProblem() : undefined
   if (lack !== undefined) return <Refused title="This browser cannot play" problem={lack} />
   if (guest !== undefined) return guestScreen(guest)
+  if (test !== undefined) return <TestVisit key={test} secret={test} />
   if (invite !== undefined) return <AcceptInvite secret={invite} />
   if (greeting.people.length === 0 || query('sign-in') !== null || fragment('problem') !== undefined)
     return <SignIn greeting={greeting} />
   if (query('who') !== null || greeting.isLocked) return <WhoPlays greeting={greeting} />
   return state === undefined || games === undefined ? loading() : memberScreen(state, games)
+}
+
+function needsVideo(): boolean {
+  return (fragment('guest') ?? fragment('test')) !== undefined || ['play', 'watch'].some((name) => query(name) !== null)
 }
 
 function guestScreen(secret: string): VNode {

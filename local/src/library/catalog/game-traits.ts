@@ -3,7 +3,7 @@
 
 import type { Game } from '@nestri/portal'
 import type { NestriGameSpec } from '@nestri/protocol'
-import { hasFixedLayout, maxVideoSize, pauseSecondsOf, runsRetroArch, sessionSpec } from '@nestri/room'
+import { hasFixedLayout, maxVideoSize, pauseSecondsOf, runsRetroArch, sessionSpec, testProblem } from '@nestri/room'
 
 type Traits = Pick<
   Game,
@@ -18,6 +18,7 @@ type Traits = Pick<
   | 'seats'
   | 'pauseSeconds'
   | 'maxSize'
+  | 'testProblem'
 >
 
 /** RetroArch's bare menu does not count as emulated, because it has no state to continue from. */
@@ -37,5 +38,6 @@ export function gameTraits(spec: NestriGameSpec): Traits {
     seats: session.seats,
     pauseSeconds: pauseSecondsOf(session),
     maxSize: maxVideoSize(room),
+    testProblem: testProblem(spec, room),
   }
 }

@@ -26,6 +26,7 @@ import type { Installs } from '../install/installs.ts'
 import { requireSpace } from '../storage/disk-space.ts'
 import { withMissingRoms } from './missing-roms.ts'
 import { sessionFailure } from './session-failure.ts'
+import { buildOf, testerSandbox } from './tester-session.ts'
 
 export interface SessionOptions {
   host: Host
@@ -51,6 +52,8 @@ export class SessionRun {
   /** The last lines of a game that has failed. */
   #output: string[] | undefined
   #isFound = false
+  #build = ''
+  #crashes = 0
   #installer: InstallerSession | undefined
 
   constructor(wish: Wish, options: SessionOptions) {
@@ -64,7 +67,8 @@ export class SessionRun {
 
   get status(): RoomStatus {
     const graphics = this.#graphics?.view
-    return this.#status.step === 'ended' || graphics === undefined ? this.#status : { ...this.#status, graphics }
+    const status = { ...this.#status, build: this.#build, crashes: this.#crashes }
+    return status.step === 'ended' || graphics === undefined ? status : { ...status, graphics }
   }
 
   /** Takes what the relay says of the room's encoder, and reports what is new. */
@@ -103,7 +107,9 @@ export class SessionRun {
         `${running} is running on the host's desktop and would open the game there; the host has to quit it first`,
       )
     if (args.limits['free-disk'] !== Infinity) await requireSpace([config.dataFolder, join(config.dataFolder, 'homes')])
-    const sandbox = catalog.sandboxes?.policyOf(game)
+    const policy = catalog.sandboxes?.policyOf(game)
+    const sandbox = wish.isTester ? testerSandbox(game.spec, policy) : policy
+    if (wish.isTester) this.#build = await buildOf(room.spec)
     await using run = new GameRun({
       room: await withMissingRoms(room, game, homePlaces(config.dataFolder, wish.home).home),
       wish,
@@ -174,6 +180,8 @@ export class SessionRun {
     run.on('live', () => onArrival('video'))
     run.on('step', ({ step, state, output, detail }) => {
       if (step !== 'game') return
+      // As on a cluster, a game that ends too soon for a player to have quit it has crashed too.
+      if (state === 'failed' || (state === 'ended' && output !== undefined)) this.#crashes++
       if (detail === PREPARING_WINDOWS && awaited.size > 0) this.#set({ step: 'game', detail })
       this.#output = output
       if (state !== 'ready') return

@@ -17,10 +17,12 @@ import { Limits } from './limits.tsx'
 import { Maintenance } from './maintenance.tsx'
 import { InviteButton, People } from './people.tsx'
 import { Sandboxes } from './sandbox.tsx'
+import { Testers } from './testers.tsx'
 
 const TABS = {
   '': 'Now',
   people: 'People',
+  testers: 'Testers',
   games: 'Games',
   homes: 'Homes',
   sandbox: 'Sandbox',
@@ -36,6 +38,7 @@ export function HostPage({ tab }: { tab: string }): VNode {
   const content = (view: HostView): VNode =>
     new Map([
       ['people', <People people={people} />],
+      ['testers', <Testers links={view.testLinks ?? []} />],
       ['games', <FoundGames games={found} host={view} />],
       ['homes', <Homes people={people} />],
       ['sandbox', <Sandboxes games={sandboxes} changed={view.changedFiles ?? []} />],

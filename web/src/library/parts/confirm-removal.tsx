@@ -51,8 +51,8 @@ export function ConfirmRemoval({ text, name, read, onConfirm, children, ...butto
   )
 }
 
-function Revoked({ devices, invites, guestLinks }: Removal): VNode | null {
-  if (devices.length + invites.length + guestLinks === 0) return null
+function Revoked({ devices, invites, guestLinks, testLinks = 0 }: Removal): VNode | null {
+  if (devices.length + invites.length + guestLinks + testLinks === 0) return null
   return (
     <div class="callout revoked">
       <strong>These stop working too:</strong>
@@ -69,6 +69,7 @@ function Revoked({ devices, invites, guestLinks }: Removal): VNode | null {
           </li>
         ))}
         {guestLinks > 0 && <li>{counted(guestLinks, 'guest link')}</li>}
+        {testLinks > 0 && <li>{counted(testLinks, 'link')} for testers</li>}
       </ul>
     </div>
   )

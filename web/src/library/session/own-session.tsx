@@ -5,12 +5,9 @@ import {
   endingText,
   INSTALL_PREFIX,
   isJoinable,
-  STEPS,
-  stepText,
   timeWarning,
   UNTOUCHED_GRACE_MS,
   UNTOUCHED_MS,
-  waitText,
 } from '@nestri/protocol/library'
 import type { SessionView, VisitorView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
@@ -32,6 +29,7 @@ import { EmulatorDialog } from './emulator-dialog.tsx'
 import { EmulatorLink } from './emulator-link.ts'
 import { PhonesDialog } from './phones-dialog.tsx'
 import { RestartButton, restartQuestion, SessionMenu } from './session-menu.tsx'
+import { Starting } from './starting.tsx'
 import { Stream } from './stream.tsx'
 import { requestOf } from './visitor-rows.tsx'
 
@@ -115,7 +113,7 @@ function Running({ session }: { session: SessionView }): VNode {
           onInput={(event) => activity.take(event, Date.now())}
         />
       )}
-      {isStarting && <Starting session={session} nowMs={nowMs} />}
+      {isStarting && <Starting session={session} nowMs={nowMs} onCancel={() => act('end', {})} />}
       {dialog === 'menu' && (
         <SessionMenu
           session={session}
@@ -227,23 +225,4 @@ function useUntouched(isExempt: boolean): { activity: Activity; isAsked: boolean
     else if (Date.now() - (askedMs ?? Infinity) >= UNTOUCHED_GRACE_MS) act('end', { untouched: true })
   }, [Math.floor(Date.now() / 1_000)])
   return { activity, isAsked: askedMs !== undefined, stay }
-}
-
-function Starting({ session, nowMs }: { session: SessionView; nowMs: number }): VNode {
-  const { step, title, game } = session
-  return (
-    <Gate title={title} art={findGame(game)}>
-      <div class="progress" aria-hidden="true">
-        {STEPS.slice(0, -1).map((one, i) => (
-          <span key={one} data-state={one === step ? 'now' : i < STEPS.indexOf(step) ? 'done' : 'later'} />
-        ))}
-      </div>
-      <div role="status">
-        <h2>{stepText(session)}</h2>
-        <p>{waitText(session, nowMs)}</p>
-      </div>
-      {step === 'queue' && <p>Keep this page open. Your game starts by itself.</p>}
-      <Button onClick={() => act('end', {})}>{step === 'queue' ? 'Leave the queue' : 'Cancel'}</Button>
-    </Gate>
-  )
 }

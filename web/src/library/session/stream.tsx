@@ -28,6 +28,8 @@ interface StreamProps extends Pick<Visit, 'mode' | 'onVideo' | 'onUndecodable' |
   /** Whether another screen lies over it. */
   isCovered?: boolean
   onMenu: () => void
+  /** By default, it opens the library. */
+  onLeave?: (() => void) | undefined
 }
 
 export function Stream({
@@ -56,7 +58,7 @@ export function Stream({
       mode,
       signal,
       onPassRefused,
-      onLeave: () => go('./'),
+      onLeave: handlers.onLeave ?? (() => go('./')),
     })
     publishDiagnostics(page.current.diagnostics())
     addEventListener(MENU_EVENT, handlers.onMenu, { signal })

@@ -86,9 +86,13 @@ interface VisitProps extends Parent {
   mode?: 'gamepad'
   ending: Ending | undefined
   getPass: () => Promise<Pass>
+  isCovered?: boolean
+  onVideo?: () => void
+  /** Replaces the way back to the library, for somebody who has none. */
+  onLeave?: () => void
 }
 
-export function Visit({ title, mode, ending, getPass, children }: VisitProps): VNode {
+export function Visit({ title, mode, ending, getPass, children, ...stream }: VisitProps): VNode {
   const [isMenuOpen, setMenuOpen] = useState(false)
   const page = useRef<RoomPage>(null)
   const nowMs = useNowMs()
@@ -99,6 +103,7 @@ export function Visit({ title, mode, ending, getPass, children }: VisitProps): V
   return (
     <>
       <Stream
+        {...stream}
         getPass={getPass}
         page={page}
         mode={mode}
@@ -116,9 +121,13 @@ export function Visit({ title, mode, ending, getPass, children }: VisitProps): V
             <Button onClick={showControls}>Controls</Button>
             {mode === undefined && <QualityButton />}
             {mode === undefined && <KeyboardPicker />}
-            <Link class="button" href="./">
-              Leave
-            </Link>
+            {stream.onLeave === undefined ? (
+              <Link class="button" href="./">
+                Leave
+              </Link>
+            ) : (
+              <Button onClick={stream.onLeave}>Quit</Button>
+            )}
           </div>
         </Dialog>
       )}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands of the visitors of a link for testers. A wrong secret is refused before it takes a turn among the changes.
+
+import { NestriError } from '@nestri/protocol'
+import type { CommandBody, CommandResult, testerCommands, TestView } from '@nestri/protocol/library'
+import { admitTester } from '../core/admissions.ts'
+import { endSession } from '../core/sessions.ts'
+import {
+  assertMayPlay,
+  countTester,
+  MAX_WAITING_TESTERS,
+  QUEUE_IS_FULL,
+  queueTester,
+  testView,
+  visitOf,
+  waitingTesters,
+} from '../core/test-sessions.ts'
+import type { Visit } from '../core/test-sessions.ts'
+import { applyChange, guess, signPass } from './context.ts'
+import type { Context } from './context.ts'
+
+export type TesterCommand = keyof typeof testerCommands
+
+function checkedVisit(body: CommandBody<'read-test'>, context: Context): Visit {
+  return guess(context, () => visitOf(context.library.state, body, context.now()))
+}
+
+function read(body: CommandBody<'read-test'>, context: Context): TestView {
+  const { library } = context
+  const visit = checkedVisit(body, context)
+  if (visit.session !== undefined) library.pages.touch(visit.handle)
+  return testView(library.state, visit, library.facts())
+}
+
+async function play(body: CommandBody<'play-test'>, context: Context): Promise<TestView> {
+  const { library, rates, testerTurns } = context
+  const visit = checkedVisit(body, context)
+  if (visit.session !== undefined) return read(body, context)
+  assertMayPlay(library.state, visit, library.facts())
+  if (testerTurns.length + waitingTesters(library.state) >= MAX_WAITING_TESTERS)
+    throw new NestriError('ERR_TEST_REFUSED', { detail: QUEUE_IS_FULL })
+  rates.take('starts', visit.handle)
+  // One tester at a time, so that a member's change waits for one write and not for those of a crowd.
+  await testerTurns.run(async () => {
+    await applyChange(context, (state, facts) => countTester(state, body, facts))
+    await applyChange(context, (state, facts) => queueTester(state, body, facts))
+  })
+  return read(body, context)
+}
+
+export const TESTER_HANDLERS: {
+  [C in TesterCommand]: (body: CommandBody<C>, context: Context) => CommandResult<C> | Promise<CommandResult<C>>
+} = {
+  'read-test': read,
+  'play-test': play,
+  'test-pass': async (body, context) => {
+    const { session, handle } = checkedVisit(body, context)
+    const admission = admitTester(session, body, context.library.facts())
+    context.rates.take('guest joins', handle)
+    return await signPass(context, admission)
+  },
+  'end-test': async (body, context) => {
+    if (checkedVisit(body, context).session !== undefined)
+      await applyChange(context, (state, facts) => {
+        const { session } = visitOf(state, body, facts.nowMs)
+        if (session !== undefined) endSession(state, session, { reason: 'left' }, facts)
+      })
+    return read(body, context)
+  },
+}
