@@ -128,7 +128,9 @@ describe(PAGE, () => {
   step('has each command of the README', async () => {
     const commandsIn = (some: typeof blocks): string[] =>
       some.flatMap(({ language, text }) => (language === 'sh' ? commandsOf(text) : []))
-    const typed = commandsIn(blocks.filter(({ heading }) => /^\d\. /.test(heading)))
+    // push.test.ts types the two commands that need the library.
+    const ofBuilds = (await blocksOf('docs/builds.md')).slice(0, 1)
+    const typed = commandsIn([...blocks.filter(({ heading }) => /^\d\. /.test(heading)), ...ofBuilds])
     const ofReadme = commandsIn(await blocksOf('README.md'))
     assert.ok(ofReadme.length > 0)
     for (const command of ofReadme) assert.ok(typed.includes(command), command)

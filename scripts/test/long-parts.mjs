@@ -237,6 +237,11 @@ export const parts = [
     what: 'PC games are found, installed, patched and played on Debian 12 and 13, with 32 and 64 bits',
   },
   {
+    name: 'builds',
+    what: 'nestri push uploads 2 GiB, and pushed games for Linux and Windows reach testers on a cluster',
+    commands: [program('images.mjs', 'runner-common', 'runner-windows')],
+  },
+  {
     name: 'windows-pods',
     what: 'an installed Windows game and its saves move to a cluster, and play in restricted pods',
     commands: [program('images.mjs', '--test', 'runner-windows')],

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// How `nestri close` and `nestri open` reach the portal: by a command in its pod. That takes the rights of
+// How `nestri close`, `open` and `invite` reach the portal: by a command in its pod. That takes the rights of
 // `kubectl exec deploy/nestri-portal -- host-link`, which already make somebody a host.
 
 import { text } from 'node:stream/consumers'
 import { EXIT_USAGE } from '@nestri/cli'
-import type { MaintenanceChannel, MaintenanceRequest, MaintenanceState } from '@nestri/portal/maintenance'
+import type { MaintenanceChannel, MaintenanceState } from '@nestri/portal/maintenance'
 import { ExitError, messageOf, printable, standardOutput } from '@nestri/runtime'
 import { keyOf, resources } from '../kube/objects.ts'
 import type { Pod } from '../kube/objects.ts'
@@ -18,19 +18,18 @@ const CONTAINER = 'portal'
 const POLL_MS = 5_000
 /** Two minutes, in which a killed portal is back. */
 const MAX_MISSES = 24
-const ANSWER_WITHIN_MS = 60_000
+/** A new link waits for the relay to get the portal's key, which takes up to two and a half minutes. */
+const ANSWER_WITHIN_MS = { maintenance: 60_000, invite: 180_000 }
+const FAILURES = { maintenance: 'The library cannot be closed or opened', invite: 'nestri invite has failed' }
 
 /**
  * `ask` throws an ExitError if no portal answers.
  * @param relay names the library if the namespace has several
  */
 export function portalChannel(connection: Connection, relay: string | undefined): MaintenanceChannel {
-  const { kube, namespace, signal } = connection
-  const ask: MaintenanceChannel['ask'] = async (request) => {
-    const labelSelector = 'app.kubernetes.io/name=nestri-portal'
-    const pods = await kube.client.list(resources.pods, { namespace, labelSelector, signal })
-    return await askPod(choosePortal(pods, namespace, relay), request, connection)
-  }
+  const { signal } = connection
+  const ask: MaintenanceChannel['ask'] = async (request) =>
+    await askPortal<MaintenanceState>(connection, relay, 'maintenance', request)
   return { ask, pollMs: POLL_MS, maxMisses: MAX_MISSES, print: (line) => standardOutput.write(`${line}\n`), signal }
 }
 
@@ -54,18 +53,31 @@ export function choosePortal(pods: readonly Pod[], namespace: string, relay: str
   throw new ExitError(1, `Namespace ${namespace} has no ready ${portal}. Run: nestri status --namespace ${namespace}`)
 }
 
-async function askPod(pod: Pod, request: MaintenanceRequest, connection: Connection): Promise<MaintenanceState> {
+/**
+ * Passes a request to the portal's program, and returns its answer.
+ * @throws {ExitError} if no portal answers, or if it refuses
+ */
+export async function askPortal<Answer>(
+  connection: Connection,
+  relay: string | undefined,
+  question: keyof typeof FAILURES,
+  request: object,
+): Promise<Answer> {
+  const { kube, namespace } = connection
+  const labelSelector = 'app.kubernetes.io/name=nestri-portal'
+  const pods = await kube.client.list(resources.pods, { namespace, labelSelector, signal: connection.signal })
+  const pod = choosePortal(pods, namespace, relay)
   const refuse = (problem: string): never => {
-    throw new ExitError(1, `The library cannot be closed or opened: ${printable(problem)}`)
+    throw new ExitError(1, `${FAILURES[question]}: ${printable(problem)}`)
   }
-  const signal = AbortSignal.any([connection.signal, AbortSignal.timeout(ANSWER_WITHIN_MS)])
-  const command = ['node', PROGRAM_IN_IMAGE, 'maintenance', JSON.stringify(request)]
+  const signal = AbortSignal.any([connection.signal, AbortSignal.timeout(ANSWER_WITHIN_MS[question])])
+  const command = ['node', PROGRAM_IN_IMAGE, question, JSON.stringify(request)]
   using program = await execInPod(connection.access, { ...keyOf(pod), container: CONTAINER }, command, signal).catch(
     (error: unknown) => refuse(messageOf(error)),
   )
   const [output, { failure, stderr }] = await Promise.all([text(program.stdout), program.ended])
-  if (failure === undefined) return JSON.parse(output) as MaintenanceState
-  if (stderr.includes('"maintenance" is not a command'))
-    return refuse('its portal is of an earlier release. Upgrade the chart, or use Host → Now.')
+  if (failure === undefined) return JSON.parse(output) as Answer
+  if (stderr.includes(`"${question}" is not a command`))
+    return refuse('its portal is of an earlier release. Upgrade the chart, or use the Host page.')
   return refuse(stderr.trim() || failure)
 }

@@ -10,7 +10,7 @@ test('only --namespace sends a command to a cluster', () => {
     assert.equal(programOf('backup', line.split(' ')), 'operator/src/commands/backup-main', line)
   for (const line of ['f', '-', '-- -n', '--limit free-disk=none f'])
     assert.equal(programOf('backup', line.split(' ')), 'local/src/backup-main', line)
-  assert.equal(programOf('link', ['--namespace', 'games']), 'local/src/link-main')
+  assert.equal(programOf('host-link', ['--namespace', 'games']), 'local/src/host-link-main')
 })
 
 test('a context without a namespace is refused, so that nobody restores this machine by mistake', () => {

@@ -8,7 +8,11 @@ import {
   flag,
   forNamespace,
   help,
+  INVITE_OPTIONS,
+  LIBRARY_RELAY,
   NAMESPACE_OPTIONS,
+  ONLY_CLUSTER,
+  PUSH_OPTIONS,
   RELAY_OPTIONS,
   START_OPTIONS,
   text,
@@ -40,7 +44,6 @@ const FOR_SERVICE = 'For a system service, run it with sudo.'
 const ON_CLUSTER = 'For a cluster, see docs/cluster-backups.md.'
 const RESERVE = text('NAME=N', 'change how much of a disk stays free, such as free-disk=500Mi or free-disk=none')
 const JOB_IMAGE = forNamespace('IMAGE', "the image of the pods that open volumes; by default the operator's")
-const LIBRARY_RELAY = forNamespace('NAME', "the library's NestriRelay, if the namespace has several libraries")
 const MAINTENANCE_RIGHTS = `${FOR_SERVICE} On a cluster, it needs the right to run commands in the portal's pod.`
 const NEEDS_ROOT = 'It needs root, unless KUBECONFIG names a cluster that you have. It then uses that cluster.'
 
@@ -94,6 +97,19 @@ export const COMMANDS = {
     ],
     script: ['serve.mjs', 'host-link'],
     program: 'local/src/host-link-main',
+  },
+  invite: {
+    summary: 'prints a link for a new member of the library, or for testers',
+    usage: ['NAME | --game NAME', '--revoke LINK'],
+    operands: { NAME: 'the person, who gets an account and saved games of their own' },
+    options: INVITE_OPTIONS,
+    notes: [
+      'Testers need no account, play one confined game, and keep no saved games (docs/builds.md).',
+      MAINTENANCE_RIGHTS,
+    ],
+    script: ['serve.mjs', 'invite'],
+    program: 'local/src/invite-main',
+    clusterProgram: 'operator/src/commands/invite-main',
   },
   close: {
     summary: 'closes the library for maintenance',
@@ -159,6 +175,18 @@ export const COMMANDS = {
     program: 'local/src/restore-main',
     clusterProgram: 'operator/src/commands/restore-main',
   },
+  push: {
+    summary: "uploads a game's folder as an image, and prints a NestriGame for it",
+    usage: ['FOLDER IMAGE'],
+    operands: {
+      FOLDER: 'a build for Linux or Windows (docs/builds.md)',
+      IMAGE: 'such as registry.example.org/studio/racer:42',
+    },
+    options: PUSH_OPTIONS,
+    notes: ['It uses the credentials of docker login, and needs no Docker. Pass its output to kubectl apply -f -.'],
+    script: ['serve.mjs', 'push'],
+    program: 'operator/src/commands/push-main',
+  },
   games: {
     summary: "writes a volume's games as a kustomization, for GitOps",
     usage: ['FOLDER --claim NAME', 'FOLDER --collection FILE'],
@@ -193,13 +221,39 @@ export const COMMANDS = {
       'revoke NAME': 'disconnects who uses it, and those whom they invited',
     },
     verbs: ['list', 'add', 'revoke'],
-    options: { watch: flag('the new link only watches'), room: text('ROOM', 'needed if there are several'), help },
+    options: {
+      watch: flag('the link only watches'),
+      room: text('ROOM', 'needed if there are several, and on a cluster'),
+      ...NAMESPACE_OPTIONS,
+      help,
+    },
     notes: [
       'Single rooms with --internet, --relay or --public-url have such links (docs/friends.md). A library invites on its page.',
+      "With --namespace, it prints the room's link, and needs the right to read the Secret ROOM-invites.",
     ],
     usageStatus: EXIT_CONFIG,
     script: ['serve.mjs', 'link'],
     program: 'local/src/link-main',
+    clusterProgram: 'operator/src/commands/link-main',
+  },
+  restart: {
+    summary: 'gives a room on a cluster a new runner, and waits until it is ready',
+    usage: ['--room ROOM'],
+    options: { room: text('ROOM', 'the NestriRoom'), ...ONLY_CLUSTER, help },
+    notes: ['The game gets time to save, and links stay valid. It needs the rights to get and patch the room.'],
+    script: ['serve.mjs', 'restart'],
+    program: 'operator/src/commands/restart-main',
+    clusterProgram: 'operator/src/commands/restart-main',
+  },
+  report: {
+    summary: "writes a namespace's status, objects, events and logs into one file",
+    usage: ['[FILE]'],
+    operands: { FILE: 'by default nestri-report.yaml, or - for standard output' },
+    options: { ...ONLY_CLUSTER, help },
+    notes: ["It leaves out Secrets, links and people's names (docs/cluster-status.md). The role view is enough."],
+    script: ['serve.mjs', 'report'],
+    program: 'operator/src/commands/report-main',
+    clusterProgram: 'operator/src/commands/report-main',
   },
   view: {
     summary: 'plays in a window, without a browser',

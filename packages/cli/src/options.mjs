@@ -46,6 +46,38 @@ export const NAMESPACE_OPTIONS = {
   kubeconfig: forNamespace('FILE', 'use FILE instead of KUBECONFIG or ~/.kube/config'),
 }
 
+/** For a command that has no meaning on one machine. */
+export const ONLY_CLUSTER = {
+  namespace: { ...text('NAME', "the namespace, by default the context's; also -n"), short: 'n' },
+  context: text('NAME', "the kubeconfig's context to use"),
+  kubeconfig: text('FILE', 'use FILE instead of KUBECONFIG or ~/.kube/config'),
+}
+
+export const LIBRARY_RELAY = forNamespace('NAME', "the library's NestriRelay, if the namespace has several libraries")
+
+export const INVITE_OPTIONS = {
+  groups: text('A,B', "the person's groups"),
+  game: text('NAME', 'invite testers to this NestriGame'),
+  visitors: text('N', 'how many people may press Play (default 10, at most 1000)'),
+  minutes: text('N', 'the playing time of each (default 30)'),
+  sessions: text('N', 'how many play at once (default 2)'),
+  expires: text('TIME', 'how long the link works, such as 90m, 12h or 7d (default 1d)'),
+  revoke: text('LINK', 'end a link for testers, and its sessions'),
+  ...NAMESPACE_OPTIONS,
+  relay: LIBRARY_RELAY,
+  help,
+}
+
+export const PUSH_OPTIONS = {
+  room: flag('print a NestriRoom instead'),
+  name: text('NAME', "the resource's name, under which saved games are kept; by default the image's"),
+  title: text('TITLE', 'what the library calls the game'),
+  program: text('PATH', 'the program in FOLDER, if it has several'),
+  'pull-secret': text('NAME', 'the Secret with which the cluster pulls a private image'),
+  'plain-http': flag('allow a registry without TLS; one on loopback needs no flag'),
+  help,
+}
+
 /** libretro's public thumbnails. */
 export const COVER_SERVER = 'https://thumbnails.libretro.com'
 
