@@ -155,6 +155,6 @@ test("the host's environment switches run-ahead and following the screen off, bu
     const env = runnerEnv({ epoch: 1, token: 'a.b.c' })
     return [env['GAME_ENV_RETROARCH_RUN_AHEAD'], env['GAME_ENV_RETROARCH_FOLLOW_SCREEN']]
   }
-  assert.deepEqual(switches('0'), ['0', '0'])
+  for (const value of ['0', 'off', 'False']) assert.deepEqual(switches(value), ['0', '0'])
   assert.deepEqual(switches('1'), ['1', undefined])
 })

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The environment of the runner that the launcher starts. Pure.
 
-import { FOLLOW_SCREEN_VARIABLE, RUN_AHEAD_VARIABLE, streamerEnv, toGameEnv, toStreamerEnv } from '@nestri/protocol'
+import {
+  FOLLOW_SCREEN_VARIABLE,
+  RUN_AHEAD_VARIABLE,
+  readBoolean,
+  streamerEnv,
+  toGameEnv,
+  toStreamerEnv,
+} from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import { originOf } from '../network/origin.ts'
 import { sandboxEnv } from '../sandbox/environment.ts'
@@ -59,7 +66,7 @@ function runnerEnvOf(
 function runnerBase({ room, env, display, home, sandbox }: RoomInput): Record<string, string> {
   const own = room.spec.runner.env.map(({ name, value = '' }) => [name, value] as const)
   // The host cannot edit the variables of a found ROM, so these switches come from the host's own environment.
-  const switchedOff = [RUN_AHEAD_VARIABLE, FOLLOW_SCREEN_VARIABLE].filter((name) => env[name] === '0')
+  const switchedOff = [RUN_AHEAD_VARIABLE, FOLLOW_SCREEN_VARIABLE].filter((name) => readBoolean(env[name]) === false)
   const variables = Object.fromEntries([...own, ...switchedOff.map((name) => [name, '0'] as const)])
   const authority = display === undefined ? undefined : env['XAUTHORITY']
   const session = {

@@ -108,12 +108,17 @@ export function choiceVariable<const V extends number>(
   }
 }
 
+/** Undefined unless the text is one of the spellings of yes and no. */
+export function readBoolean(text: string | undefined): boolean | undefined {
+  return BOOLEANS[text?.toLowerCase() ?? '']
+}
+
 /** Yes or no, in the spellings of the predecessors. */
 export function booleanVariable(options: Common<boolean>): Variable<boolean> {
   return {
     ...options,
     expected: 'true or false (also yes/no, on/off, 1/0)',
-    parse: (text) => BOOLEANS[text.toLowerCase()],
+    parse: readBoolean,
     format: String,
   }
 }

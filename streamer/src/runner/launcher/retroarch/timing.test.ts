@@ -52,5 +52,6 @@ test("a game follows the screen only on RetroArch's own timer, and unless the ho
   assert.ok(followsScreen(aHome(t, OWN_TIMER)))
   assert.ok(!followsScreen(aHome(t, { ...OWN_TIMER, video_vsync: 'true' })))
   assert.ok(!followsScreen(aHome(t, OWN_TIMER, 'video_vsync = "true"')))
-  assert.ok(!followsScreen({ ...aHome(t, OWN_TIMER), RETROARCH_FOLLOW_SCREEN: '0' }))
+  for (const value of ['0', 'off'])
+    assert.ok(!followsScreen({ ...aHome(t, OWN_TIMER), RETROARCH_FOLLOW_SCREEN: value }))
 })

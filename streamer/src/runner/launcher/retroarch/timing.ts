@@ -2,7 +2,7 @@
 // Decides what the states library (native/preload/states) may change in the timing of RetroArch's frames. None of it is
 // stored in RetroArch's settings.
 
-import { canRunAhead, FOLLOW_SCREEN_VARIABLE, RUN_AHEAD_VARIABLE } from '@nestri/protocol'
+import { canRunAhead, FOLLOW_SCREEN_VARIABLE, RUN_AHEAD_VARIABLE, readBoolean } from '@nestri/protocol'
 import { RetroArchConfig, settingIn } from './config-file.ts'
 import { overridesOf } from './overrides.ts'
 import { readCommand } from './roms.ts'
@@ -26,7 +26,7 @@ const SOUND_BUFFER = { PULSE_LATENCY_MSEC: '40' }
  */
 export function timingEnv(env: Variables, command: readonly string[], playsByAlsa = false): Variables {
   const { core, romIndex = -1 } = readCommand(command)
-  const isWanted = env[RUN_AHEAD_VARIABLE] === '1' && canRunAhead(core, command[romIndex] ?? '')
+  const isWanted = readBoolean(env[RUN_AHEAD_VARIABLE]) === true && canRunAhead(core, command[romIndex] ?? '')
   return {
     ...(!playsByAlsa && !('PULSE_LATENCY_MSEC' in env) && SOUND_BUFFER),
     ...(isWanted && !hasOwnRunAhead(new RetroArchConfig(env)) && { NESTRI_RUN_AHEAD: '1' }),
@@ -38,7 +38,8 @@ export function followsScreen(env: Variables): boolean {
   try {
     const config = new RetroArchConfig(env)
     const hasOwnTimer = Object.entries(OWN_TIMER).every(([key, value]) => config.get(key) === value)
-    return env[FOLLOW_SCREEN_VARIABLE] !== '0' && hasOwnTimer && !isOverridden(config, Object.keys(OWN_TIMER))
+    const isWanted = readBoolean(env[FOLLOW_SCREEN_VARIABLE]) !== false
+    return isWanted && hasOwnTimer && !isOverridden(config, Object.keys(OWN_TIMER))
   } catch {
     return false
   }
