@@ -2,7 +2,7 @@
 // A link for testers on one machine: from `nestri invite` to two visitors in Doom, the queue, and the revocation.
 
 import assert from 'node:assert/strict'
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { ends, NESTRI, startCommand } from '../support/cluster/command.ts'
@@ -42,7 +42,8 @@ test('two visitors play at once without an account, a third waits, a fourth is r
   await sees(await visit(), 'This link has reached its number of visitors.')
   await first.reload()
   await drawsGame(first)
-  await click(first, 'Session', 'Quit')
+  await first.goBack()
+  await click(first, 'Quit')
   await sees(first, 'You can play for 30 minutes.')
   await drawsGame(third)
 
@@ -52,15 +53,12 @@ test('two visitors play at once without an account, a third waits, a fourth is r
   await click(host, `Revoke the link for ${TITLE}`, 'Revoke')
   await sees(second, 'This link no longer works')
   await until('the end of the rooms', async () => (await site.countRooms()) === 0)
-  assert.deepEqual(
-    readdirSync(join(site.home, '.local/share/nestri')).includes('homes')
-      ? readdirSync(join(site.home, '.local/share/nestri/homes'))
-      : [],
-    [],
-  )
+  const homes = join(site.home, '.local/share/nestri/homes')
+  assert.deepEqual(existsSync(homes) ? readdirSync(homes) : [], [])
 })
 
 test('the Host page makes a link, and shows that its game has crashed', async () => {
+  await host.goto(urlOf(host, '?host=testers'))
   await click(host, 'New link')
   await sees(host, 'Game: Broken')
   await inspect(host, 'host-new-test-link')

@@ -72,7 +72,7 @@ function LinkRow({ link }: { link: TestLinkView }): VNode {
 
 function Builds({ title, builds }: { title: string; builds: readonly BuildView[] }): VNode {
   return (
-    <div class="table" role="group" aria-label={`Builds of ${title}`} tabIndex={0}>
+    <div class="table narrow" role="group" aria-label={`Builds of ${title}`} tabIndex={0}>
       <table>
         <thead>
           <tr>
