@@ -15,7 +15,7 @@ import { followPause, pauseLimitMs } from './pauses.ts'
 import { homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
 import { applyVideoRules } from './session-video.ts'
-import { endSession, maxSessions, startUnattended } from './sessions.ts'
+import { endSession, maxSessions, requeueTesters, startUnattended, waitsForGpu } from './sessions.ts'
 import { closeTestLinks, countTest, isOpen, linkOf, ownerOf, testObstacle } from './test-links.ts'
 import { followGpu } from './usage.ts'
 import { dropStaleVisitors } from './visitors.ts'
@@ -123,7 +123,10 @@ function startQueued(state: State, facts: Facts): void {
   const { accounts, play } = state
   const takenPlaces = new Set([...[...play.sessions, ...play.closing].map(({ room }) => room), ...facts.rooms.keys()])
   let freePlaces = maxSessions(state, facts) - takenPlaces.size
-  for (const session of [...play.queue]) {
+  const isMemberWaiting = play.sessions.some((one) => one.test === undefined && waitsForGpu(one, facts))
+  const lacksPlace = freePlaces <= 0 && play.queue.some(({ test }) => test === undefined)
+  if (isMemberWaiting || lacksPlace) requeueTesters(state, facts)
+  for (const session of play.queue.filter(({ test }) => test === undefined || !isMemberWaiting)) {
     const game = facts.games.get(session.game)
     if (freePlaces <= 0) return
     const owner = ownerOf(accounts, session)

@@ -6,7 +6,7 @@ import type { Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { Facts } from './facts.ts'
 import { pauseLimitMs } from './pauses.ts'
-import { maxSessions } from './sessions.ts'
+import { maxSessions, waitsForGpu } from './sessions.ts'
 import { isInTheWay, yieldsTo } from './shortages.ts'
 
 /** How long an owner may be away: if nobody waits, and otherwise. The latter also holds in the queue. */
@@ -66,8 +66,7 @@ export function isWanted(state: State, session: Session, facts: Facts): boolean 
   if (session.startedAt === undefined) return true
   if (session.usesHostHome && queue.some(({ game }) => facts.games.get(game)?.home.of === 'host')) return true
   if (isInTheWay(sessions, session, facts)) return true
-  if (sessions.some((other) => yieldsTo(session, other) && 'position' in (facts.rooms.get(other.room) ?? {})))
-    return true
+  if (sessions.some((other) => yieldsTo(session, other) && waitsForGpu(other, facts))) return true
   const waiting = queue.filter((other) => yieldsTo(session, other))
   if (session.test !== undefined && waiting.some(({ test }) => test?.link === session.test?.link)) return true
   return waiting.length > 0 && sessions.length + waiting.length > maxSessions(state, facts)

@@ -54,9 +54,34 @@ export function play(state: State, person: Person, request: PlayRequest, facts: 
   dismiss(state.play, person.handle)
   const session = newSession(person.handle, game, request, facts)
   if (before !== undefined && keepGroup === true) carryGroup(state.accounts, before, session, facts)
-  const { queue } = state.play
-  // Members go ahead of all testers.
-  queue.splice(queue.findLastIndex(({ test }) => test === undefined) + 1, 0, session)
+  queueBeforeTesters(state.play, [session])
+}
+
+function queueBeforeTesters({ queue }: Play, sessions: readonly Session[]): void {
+  queue.splice(queue.findLastIndex(({ test }) => test === undefined) + 1, 0, ...sessions)
+}
+
+/** Whether a session's room is in a cluster's queue for a GPU. */
+export function waitsForGpu({ room }: Session, { rooms }: Facts): boolean {
+  return 'position' in (rooms.get(room) ?? {})
+}
+
+/** Takes the testers who wait for a GPU back into the portal's queue, because the scheduler serves the oldest pod first. */
+export function requeueTesters({ play }: State, facts: Facts): void {
+  const waiting = play.sessions.filter((one) => one.test && one.readyAt === undefined && waitsForGpu(one, facts))
+  if (waiting.length === 0) return
+  play.sessions = play.sessions.filter((one) => !waiting.includes(one))
+  for (const session of waiting) {
+    const { person, room, usesHostHome, test } = session
+    play.closing.push({ person, room, usesHostHome, ...(test && { test: { ...test } }) })
+    Object.assign(session, { room: newRoomName(facts), hasRoom: false })
+    delete session.startedAt
+  }
+  queueBeforeTesters(play, waiting)
+}
+
+function newRoomName({ random }: Facts): string {
+  return `portal-${random(6).toString('hex')}`
 }
 
 /** A session for the queue. It checks no rights. */
@@ -64,7 +89,7 @@ export function newSession(person: string, game: Game, request: PlayRequest, fac
   return {
     person,
     game: game.id,
-    room: `portal-${facts.random(6).toString('hex')}`,
+    room: newRoomName(facts),
     home: '',
     seconds: 0,
     ...wishesOf(request),

@@ -19,4 +19,8 @@ export function skipSleep({ accounts, play }: State, fromMs: number, untilMs: nu
     if (person.played !== undefined) person.played.until = untilMs
     if (isPlaying) session.pausedMs = (session.pausedMs ?? 0) + untilMs - fromMs
   }
+  for (const session of play.sessions) {
+    if (session.test !== undefined && session.readyAt !== undefined && session.pausedAt === undefined)
+      session.pausedMs = (session.pausedMs ?? 0) + untilMs - fromMs
+  }
 }

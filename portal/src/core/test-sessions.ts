@@ -32,8 +32,14 @@ export function visitOf({ accounts, play }: State, body: CommandBody<'read-test'
   return { link, handle, session }
 }
 
-export function waitingTesters({ play }: State): number {
-  return play.queue.filter(({ test }) => test !== undefined).length
+/**
+ * Whether the queue refuses a link's next visitor. One may always wait, so that a busy link cannot block the others.
+ * @param arriving testers whose Play is being stored
+ */
+export function isQueueFull({ play }: State, link: TestLink, arriving = 0): boolean {
+  const waiting = play.queue.filter(({ test }) => test !== undefined)
+  const hasWaiting = arriving >= MAX_WAITING_TESTERS || waiting.some(({ test }) => test?.link === link.id)
+  return hasWaiting && waiting.length + arriving >= MAX_WAITING_TESTERS
 }
 
 /** Why a visitor without a session cannot have one now. It names nothing of the host's. */
@@ -45,7 +51,7 @@ function refusalOf(state: State, { link, handle }: Visit, facts: Facts): string 
   if (link.limits.minutes * MINUTE_MS - (tester?.ms ?? 0) < MIN_SESSION_MS) return 'your minutes are used up'
   if (closed !== undefined) return closedText(closed.message)
   if (testObstacle(state.accounts, link.game, facts) !== undefined) return 'this game is not available at the moment'
-  return waitingTesters(state) >= MAX_WAITING_TESTERS ? QUEUE_IS_FULL : undefined
+  return isQueueFull(state, link) ? QUEUE_IS_FULL : undefined
 }
 
 /** @throws {NestriError} ERR_TEST_REFUSED */

@@ -116,6 +116,40 @@ test('1,000 visitors at once get a place in the queue or a refusal that costs no
   assert.deepEqual({ step, isWanted }, { step: 'ready', isWanted: undefined })
   await bo.send('play', { game: 'kart' })
   assert.equal((await bo.view('state')).session?.position, 1)
+  const other = await addLink(site)
+  assert.equal(await site.client().attempt('play-test', other.visitor(1)), 'ok', 'a busy link blocks no other')
+})
+
+test("a tester's room leaves the queue for a GPU when a member's room enters it", async () => {
+  await using site = await openSite()
+  const { world } = site
+  await site.host.send('set-limits', { sessions: 3, minutesPerSession: 0, minutesPerDay: 0, timeZone: 'UTC' })
+  const [ada, page, { visitor }] = [await site.invite('Ada'), site.client(), await addLink(site)]
+  await page.send('play-test', visitor(1))
+  await settle(site)
+  await page.send('play-test', visitor(2))
+  const waitForGpu = async (at: number): Promise<void> => {
+    world.rooms.set(world.wishes[at]?.room ?? assert.fail(), { step: 'node', position: at })
+    await settle(site)
+  }
+  await waitForGpu(1)
+  await ada.send('play', { game: 'kart' })
+  await waitForGpu(2)
+  await settle(site)
+  const kinds = () => world.wishes.map(({ isTester, person }) => (isTester ? 'tester' : person))
+  assert.deepEqual(kinds(), ['tester', 'ada'])
+  assert.equal((await page.send('read-test', visitor(2))).session?.step, 'queue')
+  world.rooms.set(world.wishes[1]?.room ?? '', { step: 'ready' })
+  await settle(site)
+  assert.deepEqual(kinds(), ['tester', 'ada', 'tester'])
+})
+
+test("a machine's sleep costs a tester no minutes", async () => {
+  await using site = await openSite()
+  const [page, { visitor }] = [site.client(), await addLink(site)]
+  await page.send('play-test', visitor(1))
+  for (const seconds of [0, 60, 3_600]) await settle(site, seconds)
+  assert.equal((await page.send('read-test', visitor(1))).minutesLeft, 29)
 })
 
 test("a removed host's links end, and one from the terminal stays", async () => {

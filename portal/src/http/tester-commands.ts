@@ -8,12 +8,11 @@ import { endSession } from '../core/sessions.ts'
 import {
   assertMayPlay,
   countTester,
-  MAX_WAITING_TESTERS,
   QUEUE_IS_FULL,
   queueTester,
   testView,
   visitOf,
-  waitingTesters,
+  isQueueFull,
 } from '../core/test-sessions.ts'
 import type { Visit } from '../core/test-sessions.ts'
 import { applyChange, guess, signPass } from './context.ts'
@@ -37,7 +36,7 @@ async function play(body: CommandBody<'play-test'>, context: Context): Promise<T
   const visit = checkedVisit(body, context)
   if (visit.session !== undefined) return read(body, context)
   assertMayPlay(library.state, visit, library.facts())
-  if (testerTurns.length + waitingTesters(library.state) >= MAX_WAITING_TESTERS)
+  if (isQueueFull(library.state, visit.link, testerTurns.length))
     throw new NestriError('ERR_TEST_REFUSED', { detail: QUEUE_IS_FULL })
   rates.take('starts', visit.handle)
   // One tester at a time, so that a member's change waits for one write and not for those of a crowd.
