@@ -25,7 +25,7 @@ await runApp({ name: 'report', logLevel: 'warn' }, async (app) => {
       throw new ExitError(1, printable(`The report was not written: ${fileProblem(error) ?? messageOf(error)}`))
     })
     standardError.write(
-      `Wrote ${printable(file)}. It has addresses and the output of games, so read it before you share it.\n`,
+      `Wrote ${printable(file)}. It has addresses, launch commands and the output of games, so read it before you share it.\n`,
     )
   }
   process.exitCode = 0

@@ -14,10 +14,10 @@ const SECRETS =
   /\beyJ[\w-]+\.[\w-]+(\.[\w-]*)?|(?<=#([a-z]+=)?)[\w-]{20,}|(?<=\b(Bearer|Basic) )[\w.+/=-]{8,}|(?<=:\/\/)[^\s/@]+(?=@)/g
 /** Our own variables explain a pod, but those of a game or an administrator may hold anything. */
 const OWN_VARIABLE = /^NESTRI_(?!.*(SECRET|TOKEN|PASSWORD|KEY|CLIENT))/
-/** These repeat the spec with its variables, or are long and say nothing. */
-const DROPPED_FIELDS = new Set(['managedFields', 'kubectl.kubernetes.io/last-applied-configuration'])
-/** The handle of the first host, which is nobody's name and a common word in our messages. */
-const FIRST_HOST = 'host'
+/** Other tools' annotations may repeat the spec with its variables, as that of `kubectl apply` does. */
+const OWN_ANNOTATION = /^(?!kubectl\.)([\w.-]+\.)?(nestri|kubernetes)\.io\//
+/** The first host's handle, and what precedes `-home` in our own labels. Both are common words in our messages. */
+const NO_NAMES = new Set(['host', 'nestri'])
 const HOME_CLAIM = /(?<![\w-])([a-z\d][a-z\d-]*)-home(?![\w-])/g
 
 /** Each person gets a number, so that the lines about them can still be connected. */
@@ -43,10 +43,10 @@ export function reportText({ status, objects, events, logs, forbidden }: Collect
   return stringify(cleaned(report, clean), { lineWidth: 0, aliasDuplicateObjects: false })
 }
 
-/** The audit log has names and addresses in free text. The operator also logs about other namespaces and their people. */
+/** Audit lines and refused sign-ins have names and addresses. The operator also logs about other namespaces and their people. */
 function ownLines(log: string, namespace: string): string {
   const isOwn = (line: string): boolean =>
-    !line.includes('"msg":"audit"') && (/"key":"([^"/]+)\//.exec(line)?.[1] ?? namespace) === namespace
+    !/"msg":"audit"|"login":/.test(line) && (/"key":"([^"/]+)\//.exec(line)?.[1] ?? namespace) === namespace
   return log.split('\n').filter(isOwn).join('\n')
 }
 
@@ -58,7 +58,7 @@ function handlesIn(objects: readonly KubeObject[], texts: readonly string[]): st
   const mentioned = patterns.flatMap((pattern) => [...all.matchAll(pattern)].map(([, name]) => name))
   // A second home is HANDLE--NAME.
   const handles = [...labelled, ...mentioned].map((name = '') => name.replace(/--.*/, ''))
-  const people = handles.filter((name) => /^[a-z\d][a-z\d-]*$/.test(name) && name !== FIRST_HOST)
+  const people = handles.filter((name) => /^[a-z\d][a-z\d-]*$/.test(name) && !NO_NAMES.has(name))
   return [...new Set(people)].sort((a, b) => b.length - a.length || a.localeCompare(b))
 }
 
@@ -69,7 +69,9 @@ function cleaned(value: unknown, clean: (text: string) => string, field = ''): u
   const isForeignVariable =
     field === 'env' && 'value' in value && !OWN_VARIABLE.test(String(Reflect.get(value, 'name')))
   const fields = Object.entries(isForeignVariable ? { ...value, value: HIDDEN } : value)
-  const kept = fields.filter(([name]) => !DROPPED_FIELDS.has(name))
+  const kept = fields.filter(([name]) =>
+    field === 'annotations' ? OWN_ANNOTATION.test(name) : name !== 'managedFields',
+  )
   // Only in the logs is a field's name that of a pod.
   return Object.fromEntries(
     kept.map(([name, inner]) => [field === 'logs' ? clean(name) : name, cleaned(inner, clean, name)]),
