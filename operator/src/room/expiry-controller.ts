@@ -7,19 +7,20 @@ import { timeMs } from '../api/conditions.ts'
 import { accessGenerationOf, EXPIRED_ROOMS, expiredRoomIn, missingOffset, ttlSecondsOf } from '../api/expiry.ts'
 import type { ExpiredRoom } from '../api/expiry.ts'
 import { MANAGED_BY } from '../api/labels.ts'
-import { ROOMS } from '../api/room.ts'
+import { childNames, ROOMS } from '../api/room.ts'
 import type { Room } from '../api/room.ts'
 import type { Informer, KubeClient } from '../kube/contract.ts'
 import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
 import type { KubeMetrics } from '../kube/metrics.ts'
 import { keyOf, resources } from '../kube/objects.ts'
-import type { ConfigMap } from '../kube/objects.ts'
+import type { ConfigMap, PersistentVolumeClaim } from '../kube/objects.ts'
+import { claimToRetain } from './children/claim-owners.ts'
 import { wanted } from './decide/lifecycle.ts'
 
 export interface ExpiryOptions {
   client: KubeClient
-  informers: { rooms: Informer<Room>; configMaps: Informer<ConfigMap> }
+  informers: { rooms: Informer<Room>; configMaps: Informer<ConfigMap>; claims: Informer<PersistentVolumeClaim> }
   metrics: KubeMetrics
   log: Logger
   clock: Clock
@@ -30,6 +31,7 @@ const DAY_MS = 24 * 3_600_000
 const KEEP_RECORD_MS = INVITE_LIFETIME_SECONDS * 1_000 + DAY_MS
 /** How soon the cache is checked for a record that was just written. */
 const CACHE_CHECK_MS = 500
+const RETAIN_CHECK_MS = 5_000
 
 /** When the room is to be deleted, in Unix ms. Undefined if it has no timer, or is not asleep for certain. Pure. */
 export function expiresAtMs(room: Room): number | undefined {
@@ -37,7 +39,6 @@ export function expiresAtMs(room: Room): number | undefined {
   const [ttlSeconds, suspendedMs] = [ttlSecondsOf(room), timeMs(status?.timestamps?.suspendedAt)]
   if (ttlSeconds === undefined || suspendedMs === undefined || metadata.deletionTimestamp !== undefined)
     return undefined
-  // The room controller detaches a retained volume from the room before it reports a generation as observed.
   const isSettled = status?.phase === 'Suspended' && status.observedGeneration === metadata.generation
   return isSettled && wanted(room, false).kind === 'suspended' ? suspendedMs + ttlSeconds * 1_000 : undefined
 }
@@ -56,6 +57,9 @@ export function createExpiryController(options: ExpiryOptions): Controller {
       const atMs = room && expiresAtMs(room)
       if (room === undefined || atMs === undefined) return undefined
       if (clock.unixMs() < atMs) return { requeueAfterMs: Math.min(DAY_MS, atMs - clock.unixMs()) }
+      // A policy may keep the room controller from detaching a retained volume, which would then go with the room.
+      const claim = informers.claims.get({ namespace: key.namespace, name: childNames.saves(key.name) })
+      if (claimToRetain(room, claim) !== undefined) return { requeueAfterMs: RETAIN_CHECK_MS }
       const records = informers.configMaps.get({ namespace: key.namespace, name: EXPIRED_ROOMS })
       if (missingOffset(room, records) !== undefined) return undefined
       const stored = expiredRoomIn(records, key.name)

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { after, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { applyCrds, startApiServer } from '@nestri/cluster'
 import { systemClock, waitFor } from '@nestri/runtime'
 import { decodeJwt } from 'jose'
@@ -120,6 +121,43 @@ test("the timer deletes a suspended room, keeps its saves, and voids its links f
   assert.deepEqual([old['generation'], (await claimsOfLink(world))['generation']], [2, 3])
   await world.patch('racer', { spec: { session: { accessGeneration: 1 } } })
   await atRelay(4)
+})
+
+test('the timer waits while a policy keeps a retained volume attached to its room', async () => {
+  await using world = await RoomWorld.make(server, 'policy')
+  let aheadMs = 0
+  const clock = { ...systemClock, unixMs: () => Date.now() + aheadMs }
+  await using _ = await startOperator(server, { namespace: 'policy', clock, config: { deleteExpiredRooms: true } })
+  await world.apply('racer', { gpu: { mode: 'none' }, storage: { saves: { retain: false } } })
+  await world.play('racer')
+  const resourceRules = [
+    { apiGroups: [''], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['persistentvolumeclaims'] },
+  ]
+  const validations = [{ expression: "object.metadata.namespace != 'policy'" }]
+  for (const [plural, spec] of Object.entries({
+    validatingadmissionpolicies: { matchConstraints: { resourceRules }, validations },
+    validatingadmissionpolicybindings: { policyName: 'claims', validationActions: ['Deny'] },
+  }))
+    await server.request('POST', `/apis/admissionregistration.k8s.io/v1/${plural}`, {
+      body: { metadata: { name: 'claims' }, spec },
+    })
+  const claim = '/api/v1/namespaces/policy/persistentvolumeclaims/racer-saves'
+  const isEnforced = async () =>
+    (await server.request('PUT', claim, { body: (await server.request('GET', claim)).json })).status === 422
+  await waitFor(isEnforced, { what: 'the policy', deadlineMs: 30_000 })
+  await world.patch('racer', { spec: { suspend: true } })
+  await world.untilPodLeaves('racer')
+  await world.kubelet.gone('racer-runner')
+  await world.until('racer', 'its sleep', ({ status }) => status?.phase === 'Suspended')
+  aheadMs = 61_000
+  await world.patch('racer', { spec: { ttlSecondsAfterSuspended: 60, storage: { saves: { retain: true } } } })
+  await world.until(
+    'racer',
+    'the new spec',
+    ({ metadata, status }) => status?.observedGeneration === metadata.generation,
+  )
+  await sleep(2_000)
+  assert.equal((await world.room('racer'))?.status?.phase, 'Suspended')
 })
 
 test('a cluster without image volumes gets a condition that names the feature gate, and no pod', async () => {

@@ -3,7 +3,6 @@
 
 import type { Room } from '../../api/room.ts'
 import type { PersistentVolumeClaim } from '../../kube/objects.ts'
-import type { Observed } from '../state/observed.ts'
 
 type OwnerReference = NonNullable<PersistentVolumeClaim['metadata']['ownerReferences']>[number]
 
@@ -13,7 +12,10 @@ function isRoomOwner({ kind, metadata }: Room, owner: OwnerReference): boolean {
 }
 
 /** The room's own claim, if `retain` is true and the garbage collector would still delete it with the room. */
-export function claimToRetain({ room, saves: { ownClaim } }: Observed): PersistentVolumeClaim | undefined {
+export function claimToRetain(
+  room: Room,
+  ownClaim: PersistentVolumeClaim | undefined,
+): PersistentVolumeClaim | undefined {
   if (!room.spec.storage.saves.retain || ownClaim?.metadata.deletionTimestamp !== undefined) return undefined
   return ownClaim?.metadata.ownerReferences?.some((owner) => isRoomOwner(room, owner)) === true ? ownClaim : undefined
 }

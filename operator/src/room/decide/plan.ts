@@ -112,7 +112,7 @@ export function planOf(observed: Observed, situation: Situation, status: RoomSta
   const create = newPodOf(observed, situation)
   const mayChangeRelayAtMs = relay.kind === 'waiting' && relay.lostAtMs > observed.nowMs ? relay.lostAtMs : undefined
   return {
-    retain: claimToRetain(observed),
+    retain: claimToRetain(observed.room, observed.saves.ownClaim),
     status,
     deletePod: runner.remove,
     patchPod:
@@ -144,7 +144,7 @@ function basePlan(observed: Observed, status: RoomStatus): Plan {
     create: undefined,
     wakeAtMs: undefined,
     networkPolicy: undefined,
-    retain: claimToRetain(observed),
+    retain: claimToRetain(observed.room, observed.saves.ownClaim),
     status,
     events: [],
   }

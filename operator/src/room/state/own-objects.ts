@@ -12,7 +12,8 @@ const { signingKeys, relayKeys, portalKey, portalPeople, portalSessions, exposur
 const KEYS_AND_TOKENS = [childNames.runnerToken, childNames.invites, signingKeys, relayKeys, portalKey, portalPeople]
 /** The gateway's keys, Helm's record of a release, and a collection's list of restricted games. */
 const OTHER_SECRET = /-moonlight$|^sh\.helm\.release\.|^nestri-restrictions-/
-const OTHER_CONFIG_MAP = /^nestri-restore$|-(sandbox-profile|cover)$|-dashboard-/
+const OTHER_CONFIG_MAP =
+  /^nestri-restore$|-(sandbox-profile|cover)$|-dashboard-(library|operator|relay-mesh|rooms|stream-quality)$/
 
 /** The values of the reason InvalidSpec, if the room names such an object. */
 export function ownObjectIn(
@@ -50,7 +51,8 @@ function holdsKeys(secret: string): boolean {
   return KEYS_AND_TOKENS.some((nameOf) => secret.endsWith(nameOf('')))
 }
 
-function isOurConfigMap(name: string): boolean {
+/** Whether the operator or the chart may use this name. */
+export function isOurConfigMap(name: string): boolean {
   const isOfRelay = [portalSessions, exposure].some((nameOf) => name.endsWith(nameOf('')))
   return isOfRelay || name === EXPIRED_ROOMS || OTHER_CONFIG_MAP.test(name)
 }
