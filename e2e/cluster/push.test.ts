@@ -90,8 +90,13 @@ async function revoke(link: string, pages: readonly Page[]): Promise<void> {
 step("the README's two commands take a Linux game to two visitors, who play at once", async () => {
   // Chocolate Doom with the data of Freedoom, laid out as a studio's build is.
   const doom = await provideDebianPackage('chocolate-doom', console.log)
-  fs.mkdirSync(join(HOME, 'build'))
+  fs.mkdirSync(join(HOME, 'build/lib'), { recursive: true })
   fs.copyFileSync(join(doom, 'usr/games/chocolate-doom'), join(HOME, 'build/doom'))
+  await shell(`LD_LIBRARY_PATH=${doom}/usr/lib/$(uname -m)-linux-gnu ldd build/doom | awk '$3 ~ /^\\// {print $3}' |
+    xargs cp -L -t build/lib`)
+  // The build's libraries only fill in for those that the runner's image lacks.
+  const script = '#!/bin/sh\nLD_LIBRARY_PATH=/usr/lib/$(uname -m)-linux-gnu:lib exec ./doom "$@"\n'
+  fs.writeFileSync(join(HOME, 'build/start.sh'), script, { mode: 0o755 })
   fs.copyFileSync(
     join(await provideDebianPackage('freedoom', console.log), 'usr/share/games/doom/freedoom1.wad'),
     join(HOME, 'build/game.wad'),
@@ -154,7 +159,7 @@ step('a room plays an image FROM scratch with a settings file, follows its tag a
     library: { image: `${registry.host}/studio/plain:main` },
     files: [{ name: 'game.ini', configMapKeyRef: { name: 'settings', key: 'ini' } }],
   }
-  const runner = { launchCommand: ['./doom', '-iwad', 'game.wad', '-warp', '1', '1'], workingDirectory: '/games' }
+  const runner = { launchCommand: ['./start.sh', '-iwad', 'game.wad', '-warp', '1', '1'], workingDirectory: '/games' }
   const spec = { ...SMALL, flavor: 'custom', gpu: { mode: 'none' }, runner, storage, ttlSecondsAfterSuspended: 60 }
   const room = { apiVersion: 'nestri.io/v1alpha1', kind: 'NestriRoom', metadata: { name: 'plain' }, spec }
   await shell('kubectl create configmap settings -n nestri --from-literal=ini=easy')
@@ -177,7 +182,7 @@ step('a room plays an image FROM scratch with a settings file, follows its tag a
     kubectl get pvc plain-saves -n nestri`)
   await kubectl.applyObjects(LIBRARY_NAMESPACE, room)
   await plays(linkIn(await shell('nestri link --room plain -n nestri')))
-  await sees(await openDevice(site.browser, link), /revoked|no longer/i)
+  await sees(await openDevice(site.browser, link), 'You need a new link')
 })
 
 async function colourCount(page: Page): Promise<number> {
