@@ -13,6 +13,14 @@ import { CRDS_FOLDER } from '../crds/support.ts'
 import { startOperator } from '../support/operator.ts'
 import { RoomWorld } from '../support/room-world.ts'
 
+const FIGURES = `framesPerSecond bitrateKbps targetBitrateKbps encodeMsP50 encodeMsP99 captureToSendMsP50
+  captureToSendMsP99 framesCaptured framesEncoded audioPackets inputEvents inputRejected`
+const STATS = {
+  ...Object.fromEntries(FIGURES.split(/\s+/).map((name) => [name, 0])),
+  drops: { capture: 0, queue: 0, encoder: 0, send: 0 },
+  keyFrames: { start: 1, join: 0, pli: 0, drop: 0, request: 0, unasked: 0 },
+} as never
+
 const server = await startApiServer({ flags: ['--emulated-version=1.34'] })
 after(async () => await server.stop())
 await applyCrds(server, CRDS_FOLDER)
@@ -63,11 +71,20 @@ test('link and restart need only the rights of the same act by hand, and report 
   assert.deepEqual([refused.code, refused.out, missing.code, watching['role']], [1, '', 1, 'spectator'])
   assert.match(missing.err, /Room nothing does not exist in namespace verbs/)
 
-  const restarted = nestri(world, ['restart', '--room', 'racer'], editor)
-  await world.untilPodLeaves('racer')
-  await world.kubelet.gone('racer-runner')
-  await world.play('racer', 2)
-  assert.equal((await restarted).out, 'Room racer is ready.\n')
+  const restart = async (epoch: number, health: object) => {
+    const restarted = nestri(world, ['restart', '--room', 'racer'], editor)
+    await world.untilPodLeaves('racer')
+    await world.kubelet.gone('racer-runner')
+    world.relay.setRoom('verbs.racer', { stats: STATS, health: { state: 'starting' } })
+    await world.play('racer', epoch)
+    await sleep(1_000)
+    world.relay.setRoom('verbs.racer', { health: health as never })
+    return await restarted
+  }
+  const crashed = await restart(2, { state: 'crashed', crashes: { count: 1, exit: 'exited with code 3', output: [] } })
+  assert.deepEqual([crashed.code, crashed.out], [1, ''])
+  assert.match(crashed.err, /does not run its game: .*code 3/)
+  assert.equal((await restart(3, { state: 'running' })).out, 'Room racer is ready.\n')
 
   const { code, out, err } = await nestri(world, ['report', '-'])
   assert.equal(code, 0, err)

@@ -237,7 +237,7 @@ export const COMMANDS = {
     clusterProgram: 'operator/src/commands/link-main',
   },
   restart: {
-    summary: 'gives a room on a cluster a new runner, and waits until it is ready',
+    summary: 'gives a room on a cluster a new runner, and waits until its game runs',
     usage: ['--room ROOM'],
     options: { room: text('ROOM', 'the NestriRoom'), ...ONLY_CLUSTER, help },
     notes: ['The game gets time to save, and links stay valid. It needs the rights to get and patch the room.'],

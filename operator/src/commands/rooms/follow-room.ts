@@ -28,6 +28,11 @@ export function readyMessage({ status }: Room): string {
   return conditionOf(status?.conditions, 'Ready')?.message ?? ''
 }
 
+function causeWhileReady(room: Room): string {
+  const { reason, message = '' } = conditionOf(room.status?.conditions, 'GameRunning') ?? {}
+  return isObserved(room) && reason === 'GameStarting' ? message : 'the operator has not acted on it'
+}
+
 /**
  * Returns the first result of `check` that is not undefined.
  * @param lack what is wrong with the room if the time runs out, such as `is not ready`
@@ -44,7 +49,7 @@ export async function followRoom<T>(
     const result = await check(room)
     if (result !== undefined) return result
     const { status, reason = '' } = conditionOf(room.status?.conditions, 'Ready') ?? {}
-    const cause = status === 'True' ? 'the operator has not acted on it' : readyMessage(room)
+    const cause = status === 'True' ? causeWhileReady(room) : readyMessage(room)
     if (performance.now() > deadlineMs) throw roomError(name, `${lack} after ${withinMs / 1_000} s: ${cause}`)
     if (!isObserved(room) || status === 'True' || reason === reported) continue
     standardError.write(`Waiting: ${printable(cause)}\n`)

@@ -4,18 +4,19 @@
 import { conditionOf } from '../../api/conditions.ts'
 import { LIBRARY_LABEL } from '../../api/game.ts'
 import { ROOMS } from '../../api/room.ts'
+import type { Room } from '../../api/room.ts'
 import type { Connection } from '../connect.ts'
 import { followRoom, isObserved, readRoom, readyMessage, roomError } from './follow-room.ts'
 
 const SUSPEND_WITHIN_MS = 30_000
 
 /**
- * Resolves when the new runner is ready. Repeating it also resumes a room that a killed command has left suspended.
- * @throws {ExitError} 1 if the room fails, or is not ready within its own limits
+ * Resolves when the new runner is ready and its game runs. Repeating it also resumes a room that a killed command has left suspended.
+ * @throws {ExitError} 1 if the room or its game fails, or is not ready within its own limits
  */
 export async function restartRoom(connection: Connection, name: string): Promise<void> {
   const { kube, namespace } = connection
-  const { metadata, spec } = await readRoom(connection, name)
+  const { metadata, spec, status: before } = await readRoom(connection, name)
   if (metadata.labels?.[LIBRARY_LABEL] !== undefined)
     throw roomError(name, "is a library's session, which a restart would end. Its owner can press Play again")
   // Without the signal, so that an interrupted command still resumes the room.
@@ -32,9 +33,19 @@ export async function restartRoom(connection: Connection, name: string): Promise
     await setSuspended(false)
   }
   const withinMs = (spec.session.terminationGracePeriodSeconds + spec.session.startTimeoutSeconds) * 1_000
-  await followRoom(connection, { name, withinMs, lack: 'is not ready' }, (room) => {
-    if (!isObserved(room)) return undefined
-    if (room.status?.phase === 'Failed') throw roomError(name, `has failed: ${readyMessage(room)}`)
-    return conditionOf(room.status?.conditions, 'Ready')?.status === 'True' ? true : undefined
-  })
+  await followRoom(connection, { name, withinMs, lack: 'is not ready' }, (room) =>
+    isObserved(room) && runsAgain(room, before?.epoch) ? true : undefined,
+  )
+}
+
+/** @throws {ExitError} 1 if the room has failed, or the game of another runner than that of `oldEpoch` */
+function runsAgain(room: Room, oldEpoch: number | undefined): boolean {
+  const { name } = room.metadata
+  const { phase, conditions, epoch } = room.status ?? {}
+  if (phase === 'Failed') throw roomError(name, `has failed: ${readyMessage(room)}`)
+  const { reason = '', message = '' } = conditionOf(conditions, 'GameRunning') ?? {}
+  const isBroken = ['GameCrashed', 'NoWindow'].includes(reason)
+  if (isBroken && epoch !== oldEpoch) throw roomError(name, `does not run its game: ${message}`)
+  if (isBroken || ['GameStarting', 'NoRunner'].includes(reason)) return false
+  return conditionOf(conditions, 'Ready')?.status === 'True'
 }
