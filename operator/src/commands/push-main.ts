@@ -2,17 +2,19 @@
 // `nestri push`: uploads a game's folder as an image, and prints the objects that run it. It needs no cluster.
 
 import { realpath, stat } from 'node:fs/promises'
-import { resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { EXIT_USAGE, parseCommand, UsageError } from '@nestri/cli'
 import { formatBytes } from '@nestri/protocol/library'
 import { ExitError, fileProblem, messageOf, printable, runApp, standardError, standardOutput } from '@nestri/runtime'
 import { stringify } from 'yaml'
 import { readCommandConfig } from './config.ts'
 import { listBuild } from './push/build-folder.ts'
+import type { Entry } from './push/build-folder.ts'
+import { hasVersion, versionedWrapper } from './push/build-layout.ts'
 import { findCredentials } from './push/credentials.ts'
 import { pushImage } from './push/push-image.ts'
 import { findGame, objectsOf } from './push/pushed-game.ts'
-import type { GameChoices } from './push/pushed-game.ts'
+import type { GameChoices, PushedGame } from './push/pushed-game.ts'
 import { parseReference } from './push/reference.ts'
 import type { Reference } from './push/reference.ts'
 import { Registry } from './push/registry.ts'
@@ -22,6 +24,12 @@ interface Push {
   reference: Reference
   choices: GameChoices
   allowsPlainHttp: boolean
+}
+
+interface Build {
+  root: string
+  entries: Entry[]
+  game: PushedGame
 }
 
 const DNS_LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/
@@ -50,7 +58,8 @@ function readArguments(): Push {
   }
   const { title, program, 'pull-secret': pullSecret } = values
   const { name = reference.repository.replace(/.*\//, '').replaceAll(/[._]+/g, '-') } = values
-  if (!DNS_LABEL.test(name)) refuse(`"${name}" needs up to 63 lower-case letters, digits and hyphens. Give --name.`)
+  if (!DNS_LABEL.test(name))
+    refuse(`--name must have up to 63 lower-case letters, digits and hyphens, and "${name}" does not.`)
   if (pullSecret !== undefined && !SECRET_NAME.test(pullSecret)) refuse(`"${pullSecret}" is not the name of a Secret.`)
   return {
     folder: resolve(readCommandConfig().workingFolder, folder),
@@ -60,15 +69,28 @@ function readArguments(): Push {
   }
 }
 
-async function push({ folder, reference, choices, allowsPlainHttp }: Push, signal: AbortSignal): Promise<object[]> {
+async function readBuild(folder: string, choices: GameChoices, signal: AbortSignal): Promise<Build> {
+  if (!(await stat(folder)).isDirectory()) throw new Error('it is a file. Unpack it, and push its folder')
+  // Saved games beside the game's files are kept by their path, which must therefore have no version.
+  const wrapper = await versionedWrapper(folder)
+  if (wrapper !== undefined) {
+    const program = choices.program?.replace(/^\.\//, '').replace(`${wrapper}/`, '')
+    return await readBuild(join(folder, wrapper), { ...choices, program }, signal)
+  }
   const root = await realpath(folder)
-  if (!(await stat(root)).isDirectory()) throw new Error('it is a file. Unpack it, and push its folder')
-  const game = await findGame(folder, choices)
   const { entries, skipped } = await listBuild(root, signal)
+  const game = await findGame(folder, entries, choices)
   for (const sentence of skipped.slice(0, MAX_WARNINGS)) report(`Warning: ${sentence}`)
   if (skipped.length > MAX_WARNINGS) report(`Warning: ${skipped.length - MAX_WARNINGS} more are left out.`)
+  if (hasVersion(dirname(game.program)))
+    report(`Warning: if the next build renames ${dirname(game.program)}, the game does not find what it saved there.`)
   for (const entry of entries)
     if (entry.type === 'File' && game.unexecutable.includes(entry.path)) entry.isExecutable = true
+  return { root, entries, game }
+}
+
+async function push({ folder, reference, choices, allowsPlainHttp }: Push, signal: AbortSignal): Promise<object[]> {
+  const { root, entries, game } = await readBuild(folder, choices, signal)
   const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0)
   report(`Pushing ${game.title} (${formatBytes(bytes)}), which starts with ${game.program}.`)
   const { env } = readCommandConfig()

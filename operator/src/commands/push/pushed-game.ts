@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the game in a build folder, and makes the objects that run it from its image.
 
-import { basename } from 'node:path'
+import { basename, posix } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { MOUNT_PATH, pcRoom, readPcGame, titleText } from '@nestri/collections'
-import type { PcRoom } from '@nestri/collections'
+import type { PcGame, PcRoom } from '@nestri/collections'
 import { NESTRI_ROOM_API_VERSION, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import { COVER_ANNOTATION, coverObject } from '../../api/collection.ts'
 import { smallCover } from '../../collection/covers.ts'
 import { pcDefaults } from '../../collection/game-spec.ts'
+import type { Entry } from './build-folder.ts'
+import { libraryFolders } from './build-layout.ts'
 
 export interface GameChoices {
   name: string
@@ -27,29 +29,26 @@ export interface PushedGame extends GameChoices {
   cover: Buffer | undefined
 }
 
-/** The scanner falls back on the folder's name, and these say nothing about a game. */
-const PLAIN_FOLDER = /^(builds?|dist|out(put)?|bin|release|debug|exports?|target|game|linux\d*|win(dows)?\d*)$/i
+/** The scanner falls back on the folder's name, and these make no title. */
+const PLAIN_FOLDER = /^(\P{Lu}*|Builds?|Dist|Output|Bin|Release|Debug|Exports?|Game|Linux\d*|Win(dows)?\d*)$/u
+/** Keeps the image's own search path, on which some clusters mount the GPU's driver. */
+const WITH_LIBRARIES = 'LD_LIBRARY_PATH=$0${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH} exec "$@"'
 /** A node's first start includes the download, which gets time at this rate. */
 const PULL_BYTES_PER_SECOND = 10e6
 const MAX_START_SECONDS = 3_600
 
 /** @throws with what keeps the game from starting */
-export async function findGame(folder: string, choices: GameChoices): Promise<PushedGame> {
-  const {
-    launch,
-    problem,
-    candidates,
-    cover = '',
-    icon,
-    title,
-  } = await readPcGame(folder, { program: choices.program })
-  if (candidates.length > 0 && choices.program === undefined)
-    throw new Error(`it has several programs. Choose one with --program: ${candidates.join(', ')}`)
+export async function findGame(folder: string, entries: readonly Entry[], choices: GameChoices): Promise<PushedGame> {
+  const { launch, problem, cover = '', icon, title } = await readGame(folder, choices)
   if (launch === undefined) throw new Error(problem)
   const room = pcRoom({ ...launch, unexecutable: [] }, MOUNT_PATH)
   if ('problem' in room) throw new Error(room.problem)
+  // A script sets the path that its program needs.
+  const libraries = launch.kind === 'windows' || !launch.bits ? [] : libraryFolders(entries, launch.program)
+  const path = libraries.map((one) => posix.resolve(MOUNT_PATH, one)).join(':')
+  if (path !== '') room.launchCommand.unshift('sh', '-c', WITH_LIBRARIES, path)
   const image = cover || icon
-  const isPlain = PLAIN_FOLDER.test(title) && basename(folder).startsWith(title)
+  const isPlain = PLAIN_FOLDER.test(title) && basename(folder).replaceAll('_', ' ').startsWith(title)
   return {
     ...choices,
     title: titleText(choices.title ?? '') || (isPlain ? choices.name : title),
@@ -58,6 +57,15 @@ export async function findGame(folder: string, choices: GameChoices): Promise<Pu
     unexecutable: launch.unexecutable,
     cover: image === undefined || choices.isRoom ? undefined : await smallCover(image),
   }
+}
+
+/** Among several programs, it takes the one that has the game's name. */
+async function readGame(folder: string, { program, name }: GameChoices): Promise<PcGame> {
+  const game = await readPcGame(folder, { program })
+  if (game.candidates.length === 0 || program !== undefined) return game
+  const [named, ...others] = game.candidates.filter((path) => posix.parse(path).name.toLowerCase() === name)
+  if (named !== undefined && others.length === 0) return await readPcGame(folder, { program: named })
+  throw new Error(`it has several programs. Choose one with --program: ${game.candidates.join(', ')}`)
 }
 
 /** A NestriRoom, or a NestriGame after its cover. Pure. */
