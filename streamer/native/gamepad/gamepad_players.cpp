@@ -108,7 +108,7 @@ std::vector<GamepadPlayer> GamepadPlayers::list() const {
       players.push_back({.owner = first->owner, .player = firstPlayerOf(seat)});
   }
   for (const Gamepad& gamepad : gamepads_) {
-    if (gamepad.further && gamepad.presence != Presence::gone)
+    if (gamepad.further && gamepad.presence == Presence::awake)
       players.push_back({.owner = gamepad.owner, .player = *gamepad.further});
   }
   // In the middle of a swap, two seats have one number.

@@ -32,7 +32,7 @@ class GamepadPlayers {
   [[nodiscard]] std::optional<int> playerOf(const GamepadOwner& owner) const;
   /// The game's gamepad of a player. A mapped player has none, and leaves no gap.
   [[nodiscard]] std::optional<int> slotOf(int player) const;
-  /// The seats' first gamepads, and then the further ones that are connected.
+  /// The seats' first gamepads, and then the further ones that are plugged in. The relay leaves these their numbers.
   [[nodiscard]] std::vector<GamepadPlayer> list() const;
 
  private:

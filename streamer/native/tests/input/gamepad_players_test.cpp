@@ -112,6 +112,17 @@ TEST_CASE_FIXTURE(Couch, "players: a gamepad that nobody presses takes no number
   CHECK(hub->gamepadPlayers().size() == 1);
 }
 
+TEST_CASE_FIXTURE(Couch, "players: an unplugged second gamepad yields its number to a person") {
+  seat({"ada"});
+  tap("ada", 0);
+  CHECK(tap("ada", 1) == 1);
+  unplug("ada", 1);
+  CHECK(hub->gamepadPlayers().size() == 1);
+  seat({"ada", "bob"});
+  CHECK(tap("bob") == 1);
+  CHECK(tap("ada", 1) == 2);
+}
+
 TEST_CASE_FIXTURE(Couch, "players: a second gamepad takes a free number and keeps it") {
   seat({"ada", "bob"});
   tap("ada", 1);
