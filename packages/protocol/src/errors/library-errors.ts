@@ -92,6 +92,12 @@ export const libraryErrors = {
     status: 403,
     retry: false,
   },
+  ERR_PARTY_LINK: {
+    message: 'this party link has expired or was revoked',
+    hint: 'Ask your friend for a new link.',
+    status: 403,
+    retry: false,
+  },
   ERR_TEST_LINK: {
     message: 'this link has expired or was revoked',
     hint: 'Ask whoever sent it for a new one.',
@@ -106,7 +112,7 @@ export const libraryErrors = {
   },
   ERR_PHONE_CODE: {
     message: 'this QR code is no longer valid',
-    hint: 'Scan the one that the screen shows under Session → Phones as gamepads.',
+    hint: 'Scan the one that the screen shows under Players → Phones as gamepads.',
     status: 403,
     retry: false,
   },

@@ -11,6 +11,8 @@ import { graphicsChoice } from './graphics.ts'
 import type { GuestView } from './guests.ts'
 import { accountPairingCommands } from './pairing.ts'
 import type { gatewayCommands, PairingResults } from './pairing.ts'
+import { accountPartyCommands, publicPartyCommands } from './party.ts'
+import type { PartyResults } from './party.ts'
 import { installConfirmation, installRequest, program } from './programs.ts'
 import type { InstallerList, ProgramFacts, ProgramList } from './programs.ts'
 import { NETWORKS } from './sandbox.ts'
@@ -108,6 +110,7 @@ const nothing = v.object({})
 
 /** Commands that need no sign-in. */
 export const publicCommands = {
+  ...publicPartyCommands,
   /** Reads the invite of `#invite=SECRET` without spending it. */
   'read-invite': v.object({ secret: shortText }),
   /** `timeZone` becomes the library's when the first host signs in. */
@@ -177,6 +180,12 @@ export const playerCommands = {
   open: v.object({ isOpen: v.boolean() }),
   /** Asks to play along. */
   ask: v.object({ owner: handle }),
+  /** The members who may play the game of one's own session. */
+  'list-friends': nothing,
+  /** Lets a member play along, and offers them Join. */
+  'invite-friend': v.object({ person: handle }),
+  /** Ends one's party link. Its guests leave. */
+  'revoke-party-link': nothing,
   /** The owner's answer to the visitor `id`. */
   answer: v.object({ id: shortText, yes: v.boolean() }),
   /** Removes a visitor for the rest of the session, or withdraws a guest link. */
@@ -187,6 +196,7 @@ export const playerCommands = {
 export const accountCommands = {
   ...accountSavesCommands,
   ...accountPairingCommands,
+  ...accountPartyCommands,
   'guest-link': v.object({ role: v.picklist(['player', 'spectator']) }),
   /** Case, spaces and hyphens of a code do not count. */
   'read-code': v.object({ code: shortText }),
@@ -294,6 +304,8 @@ export interface Pass {
   title: string
   /** Set for a ROM in RetroArch. */
   system?: string
+  /** Of the game. It often explains the controls. */
+  description?: string
 }
 
 interface Invite {
@@ -313,7 +325,7 @@ export interface Removal {
   testLinks?: number
 }
 
-interface Results extends SavesResults, PairingResults {
+interface Results extends SavesResults, PairingResults, PartyResults {
   /** `games` has the first `MAX_GAMES` of them. */
   'search-games': { count: number; games: FoundView[] }
   'read-covers': CoversView

@@ -18,6 +18,8 @@ export interface GuestView {
   name: string
   /** The game starts, or those ahead are taking their seats. Join when it is gone. */
   isWaiting?: true
+  /** Set with `isWaiting`, and then `sessionId` and `title` are empty. `asking`: the owner has not answered yet. */
+  outside?: 'asking' | 'excluded'
   ending?: Ending
   /** The portal's clock. */
   nowUnixMs: number

@@ -16,6 +16,7 @@ export interface VisitorView {
   id: string
   /** Missing for a guest link and a phone. */
   name?: string
+  handle?: string
   /** The name that these have in the room. */
   guestName?: string
   /** `ownDevice` is set for one of the owner's devices. */
@@ -28,6 +29,10 @@ export interface VisitorView {
   isHere: boolean
   /** Whether they wait for an answer to play along. */
   asks: boolean
+  /** They came by the party link. */
+  isGuest?: true
+  /** They were invited, and have not joined yet. */
+  isInvited?: true
 }
 
 export interface SessionView {
@@ -65,4 +70,6 @@ export interface SessionView {
   screen?: { device: string; isOnly: boolean }
   isOpen: boolean
   visitors: VisitorView[]
+  /** Those of the group who may not join this game, and come along into the next. */
+  excluded?: VisitorView[]
 }

@@ -8,6 +8,7 @@ import type { SystemCounts } from './game-filter.ts'
 import type { FoundView, GameView } from './game-views.ts'
 import type { GraphicsChoice, GraphicsView } from './graphics.ts'
 import type { Ending } from './guests.ts'
+import type { PartyLinkView } from './party.ts'
 import type { InstallView, Program } from './programs.ts'
 import type { ChangedFile, SandboxedGame } from './sandbox.ts'
 import type { SavesLimits } from './saves.ts'
@@ -51,6 +52,9 @@ export interface FriendView extends Named {
   /** What a pass would allow. If it changes during a visit, join again with a new pass and without the resume token. */
   access?: Role
   request?: 'asked' | 'declined'
+  isInvited?: true
+  /** The caller is in the group, but may not join this game. They follow into the next. */
+  isExcluded?: true
   /** These three are as in `GuestView`, and need `access`. */
   sessionId?: string
   isWaiting?: true
@@ -80,6 +84,8 @@ export interface LibraryState {
   /** Ids of games, the last played first. */
   recent: string[]
   favourites?: string[]
+  /** The caller's party link. */
+  party?: PartyLinkView
   session?: SessionView
   /** How the last session ended, unless its owner ended it. */
   ended?: { title: string; reason: EndReason; detail?: string }

@@ -3,7 +3,7 @@
 
 import * as v from 'valibot'
 import { MAX_GAMEPADS } from './gamepad.ts'
-import { counter } from './message.ts'
+import { counter, measure, shortText } from './message.ts'
 
 /** Which of the game's players somebody is, from 0. People read it plus one. */
 export const playerNumber = v.pipe(counter, v.maxValue(MAX_GAMEPADS - 1))
@@ -41,3 +41,24 @@ export const seatTraits = v.object({
   screenOnly: v.exactOptional(v.boolean()),
 })
 export type SeatTraits = v.InferOutput<typeof seatTraits>
+
+/** Players without a seat in one `seats` message. */
+export const MAX_LISTED_WAITING = 16
+/** How long one `seat-watch` counts. */
+export const REPORT_WATCH_MS = 5_000
+
+/** What a page says about itself. Nobody checks it, so it is only shown. */
+const report = {
+  rttMs: v.exactOptional(measure),
+  lossPercent: v.exactOptional(measure),
+  /** A key or button went down since the last report. */
+  isPressing: v.boolean(),
+}
+/** `seat-watch` asks for the seated players' reports, and needs `canReport`. `seat-report` needs `wantsReports`. */
+export const reportAction = v.variant('type', [
+  v.object({ type: v.literal('seat-watch') }),
+  v.object({ type: v.literal('seat-report'), ...report }),
+])
+export type ReportAction = v.InferOutput<typeof reportAction>
+export const playerReport = v.object({ type: v.literal('player-report'), viewer: shortText, ...report })
+export type PlayerReport = v.InferOutput<typeof playerReport>

@@ -7,7 +7,7 @@ import { decoderName, decoderNames, decoders } from '../media/decoders.ts'
 import { emulatorAnswer, emulatorRequest } from './emulator.ts'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { chosenName, counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
-import { playerNumber } from './players.ts'
+import { MAX_LISTED_WAITING, playerNumber, playerReport, reportAction } from './players.ts'
 import { encoderInfo, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
 import { videoLayout, videoSize } from './video-layout.ts'
 
@@ -64,7 +64,7 @@ const newDecoders = v.object({ type: v.literal('decoders'), decoders })
 const answer = v.object({ type: v.literal('answer'), negotiation: counter, sdp })
 /** A player asks for a seat. A free one is given at once, else its holder is asked. */
 const seatAsk = v.object({ type: v.literal('seat-ask'), seat: counter })
-/** The holder hands its seat to a viewer that asked. */
+/** The holder hands its seat to a viewer that asked, or to one of `waiting`. */
 const seatGrant = v.object({
   type: v.literal('seat-grant'),
   seat: counter,
@@ -84,8 +84,19 @@ const seatLend = v.object({ type: v.literal('seat-lend'), seat: counter, lent: v
 const seatAway = v.object({ type: v.literal('seat-away'), away: v.boolean() })
 /** The holder of `seat` becomes `player`, and whoever was that gets its number. For relays whose `seats` has `canSwap`. */
 const seatSwap = v.object({ type: v.literal('seat-swap'), seat: counter, player: playerNumber })
-export const seatAction = v.variant('type', [seatAsk, seatGrant, seatRelease, seatLend, seatAway, seatSwap])
+export const seatAction = v.variant('type', [
+  seatAsk,
+  seatGrant,
+  seatRelease,
+  seatLend,
+  seatAway,
+  seatSwap,
+  reportAction,
+])
 export type SeatAction = v.InferOutput<typeof seatAction>
+export function isSeatAction(message: { type: string }): message is SeatAction {
+  return message.type.startsWith('seat-')
+}
 /** The page cannot decode or lost its media connection: asks for a new offer on a new transport. */
 const restart = v.object({ type: v.literal('restart'), reason: text })
 /** A player wants a room that is asleep to be started. */
@@ -126,6 +137,7 @@ export const viewerMessage = v.variant('type', [
   seatLend,
   seatAway,
   seatSwap,
+  reportAction,
   restart,
   wake,
   listViewers,
@@ -214,6 +226,15 @@ const seats = v.object({
     ),
     v.maxLength(64),
   ),
+  /** The first of the players who get the next free seats. Missing from earlier relays, which cannot pass a seat to them. */
+  waiting: v.exactOptional(
+    v.pipe(
+      v.array(v.object({ viewer: shortText, name: v.exactOptional(chosenName) })),
+      v.maxLength(MAX_LISTED_WAITING),
+    ),
+  ),
+  /** Whether the relays understand `seat-watch`. */
+  canReport: v.exactOptional(v.boolean()),
   /** Whether the relay lets the first seat remove viewers. */
   canRemove: v.exactOptional(v.boolean()),
   /** Whether the relay understands `seat-away`. Earlier ones end the connection for it. */
@@ -247,6 +268,8 @@ const roomStats = v.object({
   spectators: counter,
   encoder: v.nullable(encoderInfo),
   stats: v.nullable(streamStats),
+  /** Seated players send `seat-report` while this is set. */
+  wantsReports: v.exactOptional(v.boolean()),
 })
 /** Origins of other relays that take this viewer in when this one is lost, best first. Replaces the list before. */
 const relays = v.object({ type: v.literal('relays'), urls: v.pipe(v.array(origin), v.maxLength(MAX_OTHER_RELAYS)) })
@@ -270,6 +293,7 @@ export const relayToViewer = v.variant('type', [
   migrate,
   renditionChange,
   emulatorAnswer,
+  playerReport,
   pong,
   error,
 ])

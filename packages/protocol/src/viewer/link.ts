@@ -21,7 +21,7 @@ export interface Link {
   role: Role | undefined
 }
 
-const LIBRARY_FRAGMENTS = ['guest', 'invite', 'problem', 'code', 'test'] as const
+const LIBRARY_FRAGMENTS = ['guest', 'invite', 'problem', 'code', 'test', 'party'] as const
 
 /** What follows the `#` of a link, which reaches no server and no log. `token` opens a room, the others are a library's. */
 export interface Fragment {

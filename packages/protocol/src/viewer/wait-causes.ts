@@ -9,6 +9,7 @@ export interface CauseText {
 }
 
 const FILES = "Waiting for the game's files"
+const OFF = 'The host has switched off'
 const SAVES = 'Waiting for your saved games'
 
 const WAIT_CAUSES = {
@@ -39,6 +40,12 @@ const WAIT_CAUSES = {
   image: { text: "The game's image cannot be downloaded at the moment." },
   settings: { heading: 'Waiting for the host', text: "This game's settings do not work. Tell the host." },
   memory: { text: 'The game ran out of memory.' },
+  'off-saving': { heading: 'The host is switching off', text: 'The game is asked to save and quit.' },
+  off: { heading: OFF, text: 'The room has ended.' },
+  'off-saved': { heading: OFF, text: 'Your game was saved.' },
+  'off-quit': { heading: OFF, text: 'The game has quit, and what it has saved is kept.' },
+  'off-killed': { heading: OFF, text: 'The game did not quit in time, so its last save may be incomplete.' },
+  'off-nothing': { heading: OFF, text: 'This game keeps no progress.' },
 } as const
 
 export type WaitCause = keyof typeof WAIT_CAUSES
@@ -46,4 +53,9 @@ export type WaitCause = keyof typeof WAIT_CAUSES
 /** Undefined for a cause that only a newer server knows. */
 export function causeText(cause: string | undefined): CauseText | undefined {
   return cause !== undefined && Object.hasOwn(WAIT_CAUSES, cause) ? WAIT_CAUSES[cause as WaitCause] : undefined
+}
+
+/** Whether the host of one machine is switching off, or has done so. */
+export function isSwitchOff(cause: string | undefined): boolean {
+  return cause?.startsWith('off') === true
 }
