@@ -78,7 +78,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   #retry: NodeJS.Timeout | undefined
   #idle: NodeJS.Timeout | undefined
   /** The origin's last `seats` message. */
-  #seats: { seats: SeatInfo[]; canRemove?: boolean; canAskEmulator?: boolean } = { seats: [] }
+  #seats: { seats: SeatInfo[]; canRemove?: boolean; canAskEmulator?: boolean; canReport?: boolean } = { seats: [] }
   /** Whether the origin has named a format on this link, and so understands `decoders`. */
   #takesDecoders = false
 
@@ -140,6 +140,8 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   }
 
   seatAction({ id: viewer }: RoomViewer, action: SeatAction): void {
+    // An origin of 0.3.0 would close the link.
+    if ((action.type === 'seat-watch' || action.type === 'seat-report') && this.#seats.canReport !== true) return
     this.#link?.send({ type: 'seat-action', viewer, action })
   }
 
@@ -235,6 +237,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.#open = false
     this.#link = undefined
     this.#takesDecoders = false
+    this.#seats = { seats: this.#seats.seats }
     for (const member of this.#members.values()) member.stopReport?.()
     if (this.#closing.signal.aborted || this.#departed) return
     this.media.use(undefined)

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NestriError } from '@nestri/protocol'
-import type { SeatAction, SeatInfo } from '@nestri/protocol'
+import type { SeatInfo } from '@nestri/protocol'
 import fc from 'fast-check'
 import { askEmulator } from './emulator-requests.ts'
-import { Lineup } from './lineup.ts'
+import { Lineup, type LineupAction } from './lineup.ts'
 
 const TRAITS = {
   owner: { owner: true },
@@ -51,7 +51,7 @@ test('the owner can lend the keyboard with the only seat, and the borrower canno
 
 test('only the owner reaches the emulator, and whoever the owner has lent the keyboard to during this visit', () => {
   const [who, seat] = [fc.constantFrom(...PEOPLE), fc.nat(3)]
-  const action: fc.Arbitrary<SeatAction> = fc.oneof(
+  const action: fc.Arbitrary<LineupAction> = fc.oneof(
     fc.record({ type: fc.constantFrom('seat-ask' as const, 'seat-release' as const), seat }),
     fc.record({ type: fc.constant('seat-lend' as const), seat, lent: fc.boolean() }),
     fc.record({ type: fc.constant('seat-grant' as const), seat, to: who, lent: fc.boolean() }),
@@ -65,7 +65,7 @@ test('only the owner reaches the emulator, and whoever the owner has lent the ke
     let [lineup, nowMs] = [new Lineup([], 0), 0]
     lineup.resize(3)
     const [here, loans] = [new Set<string>(), new Set<string | null | undefined>()]
-    const act = (id: string, wish: SeatAction) => {
+    const act = (id: string, wish: LineupAction) => {
       if (!here.has(id)) return
       const holder = 'seat' in wish ? lineup.status[wish.seat]?.holder : undefined
       try {

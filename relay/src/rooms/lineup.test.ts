@@ -111,6 +111,64 @@ test('a later seat leaves a second gamepad its number', () => {
   lineup.setGamepads([0, 1].map((index) => ({ viewer: 'ada', index, player: index })))
   join(lineup, 'bob')
   assert.deepEqual(players(lineup), { ada: 0, bob: 2 })
+  lineup.leave('ada', 'closed', 0)
+  lineup.setGamepads([])
+  join(lineup, 'ada', OWNER)
+  assert.deepEqual(players(lineup), { ada: 0, bob: 1 }, "a reload keeps the owner's number, and the friend moves down")
+})
+
+test('the gamepad of a game for one goes round among those who wait', () => {
+  const lineup = open(1, { ada: OWNER, bob: {}, eve: PHONE })
+  assert.throws(() => lineup.act('bob', { type: 'seat-grant', seat: 0, to: 'eve' }, 0), { code: 'ERR_SEAT' })
+  for (const [from, to] of [
+    ['ada', 'bob'],
+    ['bob', 'eve'],
+    ['eve', 'ada'],
+  ] as const) {
+    assert.equal(lineup.seats.waiting[0], to)
+    lineup.act(from, { type: 'seat-grant', seat: 0, to }, 0)
+    assert.deepEqual(players(lineup), { [to]: 0 })
+  }
+})
+
+test('no player is free while somebody waits, and no two people share one, whoever plugs, unplugs, joins, leaves or swaps', () => {
+  let waits = 0
+  for (let seed = 1; seed <= 300; seed++) {
+    const random = new SeededRandom(seed)
+    const count = random.pick([1, 2, 2, 3, 4])
+    const lineup = open(count, { ada: OWNER })
+    const here = new Set(['ada'])
+    /** The runner's rule: a further gamepad has a number that no seat has. */
+    let further: { viewer: string; player: number }[] = []
+    const freeNumber = () =>
+      [0, 1, 2, 3, 4, 5, 6, 7].find(
+        (one) => !Object.values(players(lineup)).includes(one) && !further.some(({ player }) => player === one),
+      ) ?? 8
+    for (let step = 0; step < 60; step++) {
+      const [viewer, seat] = [random.pick(['b', 'c', 'd', 'e']), random.pick(lineup.status)]
+      const events = {
+        plug: () =>
+          seat.holder !== null && further.length < 3 && further.push({ viewer: seat.holder, player: freeNumber() }),
+        unplug: () => (further = further.filter(() => random.chance(0.5))),
+        join: () => here.add(viewer) && join(lineup, viewer, viewer < 'd' ? {} : PHONE),
+        leave: () => here.delete(viewer) && lineup.leave(viewer, random.pick(['closed', 'lost']), 0),
+        swap: () =>
+          seat.holder !== null && lineup.act('ada', { type: 'seat-swap', seat: seat.seat, player: step % count }, 0),
+      }
+      events[random.pick(['plug', 'unplug', 'join', 'join', 'leave', 'swap'] as const)]()
+      lineup.expire(SEAT_GRACE_MS)
+      further = further.filter((pad) => pad.viewer in players(lineup))
+      for (const pad of further) if (Object.values(players(lineup)).includes(pad.player)) pad.player = freeNumber()
+      const firsts = Object.entries(players(lineup)).map(([id, player = 0]) => ({ viewer: id, player }))
+      lineup.setGamepads([...firsts, ...further].map((pad, index) => ({ ...pad, index })))
+      const taken = [...Object.values(players(lineup)), ...further.map(({ player }) => player)]
+      assert.equal(new Set(taken).size, taken.length, `seed ${seed}, step ${step}`)
+      if ([...here].every((id) => (players(lineup)[id] ?? count) < count)) continue
+      waits++
+      for (let player = 0; player < count; player++) assert.ok(taken.includes(player), `seed ${seed}, step ${step}`)
+    }
+  }
+  assert.ok(waits > 1_000)
 })
 
 /** Four players, with or without a screen. `expected` changes only by a swap. */

@@ -2,9 +2,10 @@
 // Who sits where in a room, and who is which player. Adds to the rules of seats.ts those for a session's owner, for a
 // screen and for gamepad-only devices. No I/O: times are monotonic ms, and passed in.
 
+import { isDeepStrictEqual } from 'node:util'
 import { MAX_SEATS, NestriError } from '@nestri/protocol'
-import type { GamepadPlayer, SeatAction, SeatInfo, SeatTraits } from '@nestri/protocol'
-import { furtherGamepads, numberPlayers } from './player-numbers.ts'
+import type { GamepadPlayer, ReportAction, SeatAction, SeatInfo, SeatTraits } from '@nestri/protocol'
+import { furtherGamepads, moveDown, numberPlayers } from './player-numbers.ts'
 import type { Candidate } from './player-numbers.ts'
 import {
   actOnSeats,
@@ -23,6 +24,7 @@ import {
 import type { SeatClaim, Seats } from './seats.ts'
 import type { End, RoomViewer } from './peers.ts'
 
+export type LineupAction = Exclude<SeatAction, ReportAction>
 type SeatChange = Extract<SeatAction, { type: 'seat-ask' | 'seat-grant' | 'seat-release' }>
 
 /** A player who is connected, or may come back into a seat. */
@@ -96,7 +98,7 @@ export class Lineup {
   }
 
   /** @throws {NestriError} ERR_SEAT */
-  act(viewer: string, action: SeatAction, nowMs: number): void {
+  act(viewer: string, action: LineupAction, nowMs: number): void {
     if (action.type === 'seat-swap') this.#swap(viewer, action)
     else if (action.type === 'seat-away' || action.type === 'seat-lend')
       this.#use(actOnSeats(this.#seats, viewer, { action, nowMs }))
@@ -120,7 +122,10 @@ export class Lineup {
 
   /** Takes the runner's report, so that later seats leave further gamepads their numbers. */
   setGamepads(reported: readonly GamepadPlayer[]): void {
-    this.#further = furtherGamepads(reported)
+    const further = furtherGamepads(reported)
+    if (isDeepStrictEqual(further, this.#further)) return
+    this.#further = further
+    this.#use(this.#seats)
   }
 
   #vacate(viewer: string, end: End, nowMs: number): void {
@@ -240,6 +245,8 @@ export class Lineup {
       candidates,
       further.map(({ player }) => player),
     )
+    const returning = next.left.flatMap(({ viewer }) => this.#members.get(viewer)?.former ?? [])
+    moveDown(this.#numbers, this.#count ?? Infinity, [...further.map(({ player }) => player), ...returning])
     const inputOnly: string[] = []
     for (const [viewer, member] of this.#members) {
       member.former = this.#numbers.get(viewer) ?? member.former

@@ -45,3 +45,14 @@ export function numberPlayers(candidates: readonly Candidate[], further: readonl
 export function furtherGamepads(reported: readonly GamepadPlayer[]): GamepadPlayer[] {
   return reported.filter(({ viewer }, at) => reported.findIndex((one) => one.viewer === viewer) < at)
 }
+
+/**
+ * Moves players whose number is beyond the game's `count` to the lowest free ones, in their order.
+ * @param held numbers of further gamepads, and of players who may be back in a moment
+ */
+export function moveDown(numbers: Map<string, number>, count: number, held: readonly number[]): void {
+  for (const [viewer] of [...numbers].filter(([, player]) => player >= count).sort((a, b) => a[1] - b[1])) {
+    const free = ALL.slice(0, count).find((player) => ![...numbers.values(), ...held].includes(player))
+    if (free !== undefined) numbers.set(viewer, free)
+  }
+}

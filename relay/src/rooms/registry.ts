@@ -4,6 +4,7 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { JoinResult, ReachInfo, RoomInfo, RoomList, RoomWaitStatus, RunnerClaims } from '@nestri/protocol'
+import { isSwitchOff } from '@nestri/protocol/viewer'
 import type { Logger } from '@nestri/runtime'
 import { ulid } from 'ulid'
 import type { AccessList } from '../auth/access-list.ts'
@@ -254,7 +255,9 @@ export class RoomRegistry implements Disposable {
   setWaitStatus(name: string, outlook: RoomWaitStatus): void {
     const room = this.here(name)
     this.access.merge({ room: name, generation: outlook.generation })
-    if (room.runner === undefined && room.life.phase.state === 'waiting') room.waitStatus.update(outlook)
+    const isWaiting = room.runner === undefined && room.life.phase.state === 'waiting'
+    // A host who switches off says so while the runner still lets the game save.
+    if (isWaiting || isSwitchOff(outlook.cause)) room.waitStatus.update(outlook)
   }
 
   /** Callers that watch the list. */

@@ -2,11 +2,13 @@
 // The seats of one room: applies the decisions of lineup.ts, expires reservations, and stores the players' display
 // names.
 
+import { MAX_LISTED_WAITING } from '@nestri/protocol'
 import type { GamepadPlayer, RelayToViewer, SeatAction, SeatInfo } from '@nestri/protocol'
 import type { End, RoomViewer } from './peers.ts'
 import { Lineup } from './lineup.ts'
+import { PlayerReports } from './player-reports.ts'
 import { changedSeats, connectedHolder, isTaken, nextExpiryMs, seatOf } from './seats.ts'
-import type { SeatClaim } from './seats.ts'
+import type { SeatClaim, Seats } from './seats.ts'
 
 export interface RoomSeatsOptions {
   /** Who sat where before this relay carried the room. */
@@ -21,10 +23,15 @@ export interface RoomSeatsOptions {
 
 type SeatsMessage = Extract<RelayToViewer, { type: 'seats' }>
 
+function listed({ waiting }: Seats): string[] {
+  return waiting.slice(0, MAX_LISTED_WAITING)
+}
+
 export class RoomSeats implements Disposable {
   readonly #options: RoomSeatsOptions
   readonly #names = new Map<string, string>()
   readonly #lineup: Lineup
+  readonly #reports = new PlayerReports()
   #timer: NodeJS.Timeout | undefined
 
   constructor(options: RoomSeatsOptions) {
@@ -51,11 +58,18 @@ export class RoomSeats implements Disposable {
       type: 'seats',
       seats: this.status,
       asks,
+      waiting: listed(this.#lineup.seats).map((viewer) => ({ viewer, ...this.#nameOf(viewer) })),
       canRemove: true,
       canBeAway: true,
       canSwap: true,
       canAskEmulator: true,
+      canReport: true,
     }
+  }
+
+  /** What `room-stats` says about the seats. */
+  get forStats(): { wantsReports?: true } {
+    return this.#reports.isWanted(performance.now()) ? { wantsReports: true } : {}
   }
 
   of(viewer: string): number | undefined {
@@ -82,11 +96,14 @@ export class RoomSeats implements Disposable {
   leave(viewer: string, end: End): void {
     this.#change(() => this.#lineup.leave(viewer, end, performance.now()))
     if (this.of(viewer) === undefined) this.#names.delete(viewer)
+    this.#reports.leave(viewer)
   }
 
   /** @throws {NestriError} ERR_SEAT */
-  act(viewer: string, action: SeatAction): void {
-    this.#change(() => this.#lineup.act(viewer, action, performance.now()))
+  act(viewer: Pick<RoomViewer, 'id' | 'send'>, action: SeatAction): void {
+    if (action.type === 'seat-watch' || action.type === 'seat-report')
+      this.#reports.take(viewer, action, this.of(viewer.id) !== undefined, performance.now())
+    else this.#change(() => this.#lineup.act(viewer.id, action, performance.now()))
   }
 
   resize(count: number): void {
@@ -94,7 +111,7 @@ export class RoomSeats implements Disposable {
   }
 
   setGamepads(reported: readonly GamepadPlayer[] = []): void {
-    this.#lineup.setGamepads(reported)
+    this.#change(() => this.#lineup.setGamepads(reported))
   }
 
   [Symbol.dispose](): void {
@@ -114,7 +131,8 @@ export class RoomSeats implements Disposable {
     if (changed.length > 0) this.#options.onChanged(changed)
     const affected = new Set(changed.flatMap(({ seat, holder }) => [holder, previousStatus[seat]?.holder ?? null]))
     for (const id of affected) if (id !== null) this.#options.onMoved(id, seatOf(next, id))
-    if (changed.length > 0 || before.asks !== next.asks) this.#options.onChange(this.message)
+    const hasOtherQueue = before.asks !== next.asks || listed(before).join() !== listed(next).join()
+    if (changed.length > 0 || hasOtherQueue) this.#options.onChange(this.message)
     this.#scheduleExpiry()
   }
 

@@ -207,7 +207,7 @@ export class Room implements ViewerRoom, Disposable {
 
   seatAction(viewer: RoomViewer, action: SeatAction): void {
     if (viewer.role !== 'player') throw new NestriError('ERR_ROLE', { role: viewer.role })
-    this.#seats.act(viewer.id, action)
+    this.#seats.act(viewer, action)
   }
 
   wake({ role }: RoomViewer): void {
@@ -318,7 +318,8 @@ export class Room implements ViewerRoom, Disposable {
   /** Tells viewers how the room does, while it is live. */
   broadcastStats(): void {
     if (this.#life.phase.state !== 'live') return
-    this.broadcast({ type: 'room-stats', ...countByRole(this.viewers), encoder: this.#encoder, stats: this.stats })
+    const viewers = { ...countByRole(this.viewers), ...this.#seats.forStats }
+    this.broadcast({ type: 'room-stats', ...viewers, encoder: this.#encoder, stats: this.stats })
   }
 
   /** Tells all viewers; another relay is told once for all of its own. */

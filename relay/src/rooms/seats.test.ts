@@ -53,10 +53,10 @@ test('the holder hands its seat to whom it wants among those who asked', () => {
   assert.equal(seatOf(granted, 'ann'), undefined)
 })
 
-test('nobody can give what is not theirs or to somebody who did not ask', () => {
+test('nobody can give what is not theirs or to somebody who neither asks nor waits', () => {
   const seats = join(freeSeats(1), 'ann', 'bob')
   assert.throws(() => releaseSeat(seats, 'bob', 0), { code: 'ERR_SEAT' })
-  assert.throws(() => grantSeat(seats, 'ann', { seat: 0, to: 'bob' }), { code: 'ERR_SEAT' })
+  assert.throws(() => grantSeat(seats, 'ann', { seat: 0, to: 'cid' }), { code: 'ERR_SEAT' })
   assert.throws(() => grantSeat(askSeat(seats, 'bob', 0), 'bob', { seat: 0, to: 'bob' }), { code: 'ERR_SEAT' })
   assert.throws(() => askSeat(seats, 'bob', 7), { code: 'ERR_SEAT' })
 })

@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { NestriError, SEAT_GRACE_MS } from '@nestri/protocol'
-import type { SeatAction, SeatInfo } from '@nestri/protocol'
+import type { ReportAction, SeatAction, SeatInfo } from '@nestri/protocol'
 import type { TokenSeat } from '../auth/admission.ts'
 
 interface Seat {
@@ -161,7 +161,7 @@ export function expireSeats(state: Seats, nowMs: number): Seats {
 export function actOnSeats(
   state: Seats,
   viewer: string,
-  { action, nowMs }: { action: Exclude<SeatAction, { type: 'seat-swap' }>; nowMs: number },
+  { action, nowMs }: { action: Exclude<SeatAction, { type: 'seat-swap' } | ReportAction>; nowMs: number },
 ): Seats {
   switch (action.type) {
     case 'seat-ask':
@@ -193,19 +193,20 @@ export function askSeat(state: Seats, viewer: string, seat: number): Seats {
 }
 
 /**
- * The holder hands its seat to a viewer that asked for it. With `lent`, the owner of keyboard and mouse lends these too,
- * which it can no longer do without a seat.
- * @throws {NestriError} ERR_SEAT when `holder` does not hold it or `to` did not ask
+ * The holder hands its seat to a viewer that asked for it, or passes it to one that waits and then waits itself. With `lent`,
+ * the owner of keyboard and mouse lends these too, which it can no longer do without a seat.
+ * @throws {NestriError} ERR_SEAT when `holder` does not hold it, or `to` neither asks nor waits
  */
 export function grantSeat(
   state: Seats,
   holder: string,
   { seat, to, lent }: { seat: number; to: string; lent?: boolean },
 ): Seats {
-  if (at(state, seat).holder !== holder || !state.asks.some((ask) => ask.seat === seat && ask.viewer === to)) {
+  const hasAsked = state.asks.some((ask) => ask.seat === seat && ask.viewer === to)
+  if (at(state, seat).holder !== holder || !(hasAsked || state.waiting.includes(to)))
     throw new NestriError('ERR_SEAT', { seat })
-  }
-  const granted = move(put(state, seat, FREE), to, seat)
+  const moved = move(put(state, seat, FREE), to, seat)
+  const granted = hasAsked ? moved : fill({ ...moved, waiting: [...moved.waiting, holder] })
   return lent === true && ownerOfKeys(state) === holder
     ? { ...granted, lent: [...without(state.lent, to), to] }
     : granted

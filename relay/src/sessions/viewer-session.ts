@@ -5,6 +5,7 @@
 import {
   acceptsSurround,
   CONNECT_TIMEOUT_MS,
+  isSeatAction,
   NestriError,
   SIGNALING_VERSION,
   SUPERSEDED_GRACE_MS,
@@ -201,9 +202,8 @@ export class ViewerSession {
 
   /** Ends the session. A viewer that has rejoined elsewhere keeps this video briefly, until its new video arrives. */
   #end(error: NestriError): void {
-    const end = (): void => this.#socket.refuse(error, { final: true })
-    if (error.code === 'ERR_SUPERSEDED') this.#timers.superseded = setTimeout(end, SUPERSEDED_GRACE_MS)
-    else end()
+    if (error.code !== 'ERR_SUPERSEDED') return this.#socket.refuse(error, { final: true })
+    this.#timers.superseded = setTimeout(() => this.#socket.refuse(error, { final: true }), SUPERSEDED_GRACE_MS)
   }
 
   /** Disconnects a revoked viewer. It leaves as `closed`, so that the room does not reserve its seat. */
@@ -236,7 +236,7 @@ export class ViewerSession {
     try {
       assertMayAsk(grant, message.type)
       if (message.type === 'wake') room.wake(viewer)
-      else if ('seat' in message || message.type === 'seat-away') room.seatAction(viewer, message)
+      else if (isSeatAction(message)) room.seatAction(viewer, message)
       else room.moderate(viewer, message)
     } catch (error) {
       if (!(error instanceof NestriError)) throw error
