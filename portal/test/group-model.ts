@@ -15,6 +15,13 @@ export const GROUP_ACTIONS = [
   'own',
   'link',
   'friend',
+  'invite',
+  'knock',
+  'knock',
+  'answer',
+  'answer',
+  'party',
+  'away',
   'remove',
   'change',
   'change',
@@ -31,10 +38,12 @@ export const GROUP_ACTIONS = [
 export type GroupStep = [action: (typeof GROUP_ACTIONS)[number], n: number]
 
 interface Member {
-  kind: 'phone' | 'own' | 'link' | 'friend'
+  kind: 'phone' | 'own' | 'link' | 'friend' | 'guest'
   id: string
   secret: string
   hasFollowed?: boolean
+  isAsking?: boolean
+  wasExcluded?: boolean
 }
 
 interface Claims {
@@ -57,6 +66,11 @@ export class GroupModel {
   #tv: Client
   /** In the order of their numbers. */
   #members: Member[] = []
+  /** Those whom the present game keeps out. */
+  #excluded: Member[] = []
+  /** Every party link so far. Only `#party` is valid. */
+  readonly #parties: string[] = []
+  #party: string | undefined
   #code: string | undefined
   #game = 'a'
   #isQueued = false
@@ -91,8 +105,14 @@ export class GroupModel {
       own: async () => this.#has('own') || (await this.#add('own', await this.#ada.send('use-as-gamepad', {}))),
       link: async () => await this.#add('link', await this.#ada.send('guest-link', { role: 'player' })),
       friend: async () => await this.#admitFriend(),
+      invite: async () => await this.#inviteFriend(),
+      knock: async () => await this.#knock(),
+      answer: async () => await this.#answer(n % 4 > 0),
+      party: async () => await (n % 2 === 0 ? this.#newParty() : this.#revokeParty()),
+      away: async () => await this.#stayAway(),
       remove: async () => {
-        const member = this.#members[n % this.#members.length]
+        const group = [...this.#members, ...this.#excluded]
+        const member = group[n % group.length]
         await this.#tv.send('remove-visitor', { id: member?.id ?? '' })
         this.#drop((one) => one === member)
       },
@@ -108,16 +128,97 @@ export class GroupModel {
       },
       restart: async () => await this.#site.restart(),
     }
-    if (this.#isQueued && ['code', 'scan', 'link', 'friend'].includes(action)) await this.#settle()
+    if (this.#isQueued && ['code', 'scan', 'link', 'friend', 'invite', 'away'].includes(action)) await this.#settle()
     this.#site.world.nowMs += 3_000
     await actions[action]()
     this.#listGames()
     await this.#tick()
-    if (this.#unsandboxed.has(this.#game))
-      this.#drop(({ kind, hasFollowed }) => kind === 'phone' && hasFollowed === true)
-    if (this.#hidden.has(this.#game)) this.#drop(({ kind }) => kind === 'friend')
+    this.#exclude()
     await this.#checkSecrets()
     await this.#checkPasses()
+    await this.#checkOutsiders()
+  }
+
+  #exclude(): void {
+    const [isOpen, isHidden] = [this.#unsandboxed.has(this.#game), this.#hidden.has(this.#game)]
+    const keptOut = this.#members.filter(
+      ({ kind, hasFollowed, isAsking }) =>
+        (kind === 'phone' && hasFollowed && isOpen) ||
+        (kind === 'friend' && isHidden) ||
+        (kind === 'guest' && !isAsking && (isOpen || isHidden)),
+    )
+    this.#drop((one) => keptOut.includes(one))
+    this.#excluded.push(...keptOut.map((one) => Object.assign(one, { wasExcluded: true })))
+  }
+
+  async #newParty(): Promise<string> {
+    this.#party = (await this.#ada.send('party-link', {})).secret
+    this.#parties.push(this.#party)
+    this.#drop(({ kind }) => kind === 'guest')
+    return this.#party
+  }
+
+  async #revokeParty(): Promise<void> {
+    await this.#tv.send('revoke-party-link', {})
+    this.#party = undefined
+    this.#drop(({ kind }) => kind === 'guest')
+  }
+
+  async #knock(): Promise<void> {
+    if (this.#members.filter(({ isAsking }) => isAsking).length === 8) return
+    const secret = this.#party ?? (await this.#newParty())
+    await this.#add('guest', await this.#stranger().send('join-party', { secret, name: 'Kim' }), true)
+  }
+
+  async #answer(yes: boolean): Promise<void> {
+    const guest = this.#members.find(({ isAsking }) => isAsking)
+    if (guest === undefined) return
+    await this.#tv.send('answer', { id: guest.id, yes })
+    guest.isAsking = false
+    if (!yes) this.#drop((one) => one === guest)
+  }
+
+  /** Ada has no page open for two and a half minutes. */
+  async #stayAway(): Promise<void> {
+    // The portal learns a moment later that the last page has closed.
+    for (const seconds of [0, 0, 75, 75]) {
+      this.#site.world.nowMs += seconds * 1_000
+      await this.#tick()
+    }
+    if (this.#party !== undefined) {
+      assert.deepEqual(await this.#stranger().send('read-party', { secret: this.#party }), {})
+      assert.equal(
+        await this.#stranger().attempt('join-party', { secret: this.#party, name: 'Kim' }),
+        'ERR_LIBRARY_STATE',
+      )
+    }
+    this.#drop(({ kind }) => kind === 'guest')
+    await this.#site.restart()
+  }
+
+  async #inviteFriend(): Promise<void> {
+    if (this.#has('friend')) return
+    const outcome = await this.#tv.attempt('invite-friend', { person: 'bo' })
+    assert.equal(outcome, this.#hidden.has(this.#game) ? 'ERR_LIBRARY_STATE' : 'ok')
+    if (outcome !== 'ok') return
+    this.#excluded = this.#excluded.filter(({ kind }) => kind !== 'friend')
+    await this.#add('friend', { secret: '' })
+  }
+
+  /** Whoever asks or is kept out gets neither a pass nor the game's name. */
+  async #checkOutsiders(): Promise<void> {
+    for (const { kind, secret } of [...this.#excluded, ...this.#members.filter(({ isAsking }) => isAsking)]) {
+      if (kind === 'friend') {
+        if (this.#hidden.has(this.#game))
+          assert.deepEqual((await this.#bo.view('state')).friends, [{ handle: 'ada', name: 'Ada', isExcluded: true }])
+        continue
+      }
+      assert.equal(await this.#stranger().attempt('guest-pass', { secret }), 'ERR_NO_SESSION')
+      const { title, sessionId, ending } = await this.#stranger().send('read-guest', { secret })
+      assert.deepEqual([title, sessionId, ending], ['', '', undefined])
+    }
+    for (const secret of this.#parties.filter((one) => one !== this.#party))
+      assert.equal(await this.#stranger().attempt('join-party', { secret, name: 'Kim' }), 'ERR_PARTY_LINK')
   }
 
   /** Each has an address of its own, so that no rate hides a result. */
@@ -140,13 +241,15 @@ export class GroupModel {
   }
 
   #drop(isDropped: (member: Member) => boolean): void {
-    if (this.#members.filter(isDropped).some(({ kind }) => kind === 'phone' || kind === 'own')) this.#code = undefined
+    if ([...this.#members, ...this.#excluded].filter(isDropped).some(({ kind }) => kind === 'phone' || kind === 'own'))
+      this.#code = undefined
     this.#members = this.#members.filter((one) => !isDropped(one))
+    this.#excluded = this.#excluded.filter((one) => !isDropped(one))
   }
 
-  async #add(kind: Member['kind'], { secret }: { secret: string }): Promise<string> {
+  async #add(kind: Member['kind'], { secret }: { secret: string }, isAsking = false): Promise<string> {
     const id = (await this.#tv.view('state')).session?.visitors.at(-1)?.id ?? ''
-    const member = { kind, id, secret }
+    const member = { kind, id, secret, isAsking }
     this.#members.push(member)
     this.#everybody.push(member)
     return id
@@ -160,6 +263,7 @@ export class GroupModel {
 
   async #admitFriend(): Promise<void> {
     if (this.#has('friend') || (await this.#bo.attempt('ask', { owner: 'ada' })) !== 'ok') return
+    this.#excluded = this.#excluded.filter(({ kind }) => kind !== 'friend')
     await this.#tv.send('answer', { id: await this.#add('friend', { secret: '' }), yes: true })
   }
 
@@ -167,7 +271,8 @@ export class GroupModel {
   async #change(id: string, keepGroup: boolean): Promise<void> {
     const outcome = await this.#tv.attempt('play', { game: id, replace: true, keepGroup })
     if (outcome === 'ERR_TOO_OFTEN' || id === this.#game) return
-    this.#drop(({ kind }) => !keepGroup || kind === 'link')
+    this.#drop(({ kind, isAsking }) => !keepGroup || kind === 'link' || isAsking === true)
+    this.#members.push(...this.#excluded.splice(0))
     for (const member of this.#members) member.hasFollowed = true
     this.#game = id
     this.#code = undefined
@@ -194,7 +299,9 @@ export class GroupModel {
       session.visitors.map(({ id }) => id),
       this.#members.map(({ id }) => id),
     )
-    for (const { secret, kind } of this.#everybody.filter((one) => !this.#members.includes(one)))
+    for (const { secret, kind } of this.#everybody.filter(
+      (one) => ![...this.#members, ...this.#excluded].includes(one),
+    ))
       assert.equal(await this.#stranger().attempt('guest-pass', { secret }), 'ERR_GUEST_LINK', `a former ${kind}`)
     for (const code of this.#codes.filter((one) => one !== this.#code))
       assert.equal(await this.#stranger().attempt('join-phone', { code }), 'ERR_PHONE_CODE')
@@ -202,8 +309,9 @@ export class GroupModel {
   }
 
   async #checkPasses(): Promise<void> {
+    const numbers = new Set<number>()
     let lastPlayer = 0
-    for (const { kind, secret, hasFollowed } of this.#members) {
+    for (const { kind, secret, hasFollowed, wasExcluded } of this.#members.filter(({ isAsking }) => !isAsking)) {
       const pass =
         kind === 'friend' ? this.#bo.send('pass', { owner: 'ada' }) : this.#stranger().send('guest-pass', { secret })
       if (this.#isQueued) {
@@ -215,6 +323,9 @@ export class GroupModel {
         [room, owner, inputOnly],
         [this.#site.world.wishes[0]?.room, undefined, kind === 'phone' || kind === 'own'],
       )
+      if (hasFollowed) assert.ok(player > 0 && !numbers.has(player), 'two of the group have one number')
+      numbers.add(player)
+      if (wasExcluded) continue
       if (hasFollowed) assert.ok(player > lastPlayer, 'the group has changed its order')
       lastPlayer = player
     }

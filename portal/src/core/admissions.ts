@@ -12,9 +12,10 @@ import type { Facts } from './facts.ts'
 import { wantedPlayer } from './group.ts'
 import { isOwnPhone } from './phones.ts'
 import { testerName } from './test-links.ts'
-import { devicePassId, guestName, guestOf, join, keepVisitors } from './visitors.ts'
+import { devicePassId, guestName, guestOf, join, keepVisitors, outsideOf } from './visitors.ts'
 
-export type Admission = Pick<Pass, 'title' | 'system'> & Omit<Extract<TokenClaims, { use: 'pass' }>, 'use' | 'exp'>
+export type Admission = Pick<Pass, 'title' | 'system' | 'description'> &
+  Omit<Extract<TokenClaims, { use: 'pass' }>, 'use' | 'exp'>
 
 /**
  * Admits a signed-in person. An owner's device that was a phone becomes the screen, and plays there.
@@ -52,7 +53,8 @@ export function admitMember(
 
 /**
  * Several people may share a guest link, so each tab is a viewer. The hash keeps them from taking each other's seats.
- * @throws {NestriError} ERR_GUEST_LINK, or ERR_NO_SESSION in the queue, where the game may yet lose its sandbox
+ * @throws {NestriError} ERR_GUEST_LINK, or ERR_NO_SESSION in the queue, where the game may yet lose its sandbox, and for
+ * somebody who has no access to this game
  */
 export function admitGuest(
   state: State,
@@ -60,8 +62,9 @@ export function admitGuest(
   facts: Facts,
 ): Admission {
   const { session, visitor } = guestOf(state, secret)
-  const { id, role, phone } = visitor
-  if (session.startedAt === undefined) throw new NestriError('ERR_NO_SESSION')
+  const { id, role, phone, guest } = visitor
+  if (session.startedAt === undefined || outsideOf(session, visitor, facts) !== undefined)
+    throw new NestriError('ERR_NO_SESSION')
   return {
     ...placeOf(session, visitor, facts),
     role,
@@ -70,6 +73,7 @@ export function admitGuest(
     ...layoutClaim(session, keyboardLayout, facts),
     ...(tab !== undefined && { viewer: hashOf(`${id} ${tab}`) }),
     ...(phone && { viewer: id, inputOnly: true }),
+    ...(guest && { viewer: id }),
   }
 }
 
@@ -105,9 +109,9 @@ function placeOf(
   session: Session,
   member: Session | Visitor,
   facts: Facts,
-): Pick<Admission, 'room' | 'title' | 'system' | 'player' | 'borrowsKeys'> {
+): Pick<Admission, 'room' | 'title' | 'system' | 'description' | 'player' | 'borrowsKeys'> {
   const game = facts.games.get(session.game)
-  const { isEmulated, system } = game ?? {}
+  const { isEmulated, system, description } = game ?? {}
   // A game runs on after it has left the catalog, and may be an emulator.
   const hasEmulatorMenu = game === undefined || game.hasEmulatorMenu === true
   const player = wantedPlayer(session, member, facts)
@@ -115,6 +119,7 @@ function placeOf(
     room: session.room,
     title: session.title,
     ...(isEmulated === true && { system: system ?? '' }),
+    ...(description && { description }),
     // The keyboard opens an emulator's menu, which can reset the owner's game.
     ...(hasEmulatorMenu && member !== session && { borrowsKeys: true }),
     ...(player !== undefined && { player }),

@@ -52,7 +52,7 @@ export function previewRemoval({ accounts, play }: State, creator: Creator, nowM
     invites: invitedBy(accounts, creator)
       .filter(({ invite }) => (invite?.until ?? 0) > nowMs)
       .map(({ name }) => name),
-    guestLinks: guestLinks.length,
+    guestLinks: guestLinks.length + accounts.people.filter(({ party }) => ids.has(party?.device ?? '')).length,
     ...(testLinks > 0 && { testLinks }),
   }
 }

@@ -11,6 +11,7 @@ import { editOf } from './games.ts'
 import { followPlayers } from './group.ts'
 import { abandonedAtMs, followWanted, isInstaller, untouchedAtMs } from './idle.ts'
 import { count, countedUntilMs, leftMs } from './minutes.ts'
+import { closeParties } from './party.ts'
 import { followPause, pauseLimitMs } from './pauses.ts'
 import { homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
@@ -32,6 +33,7 @@ export function decide(state: State, facts: Facts): void {
   const { accounts, play } = state
   const people = new Map(accounts.people.map((person) => [person.handle, person]))
   followPlayingAlong(state, facts)
+  closeParties(accounts, facts.nowMs)
   // Handle queued sessions first. Idle sessions end sooner while somebody waits, so a queued session that ends now must
   // be gone before the running ones are checked.
   for (const session of [...play.queue, ...play.sessions]) {

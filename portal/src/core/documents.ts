@@ -59,6 +59,8 @@ const person = v.object({
   playsAlongSince: v.exactOptional(v.number()),
   recent: names,
   favourites: v.exactOptional(names),
+  /** The party link. It ends with `device`. */
+  party: v.exactOptional(v.object({ id: v.string(), hash, device: v.string(), until: v.number() })),
   /** See unused-accounts.ts. */
   unusedSince: v.exactOptional(v.number()),
 })
@@ -133,6 +135,10 @@ const visitor = v.object({
   isRemoved: v.exactOptional(v.boolean()),
   /** Its hash is apart from a link's, so that an earlier release gives it no video. `isOwn`: it is `device` itself. */
   phone: v.exactOptional(v.object({ hash, isOwn: v.boolean() })),
+  /** They came by the party link with the id `link`. Its hash is apart too, so that an earlier release does not know it. */
+  guest: v.exactOptional(v.object({ hash, link: v.string(), name: v.string() })),
+  /** Set until they join. */
+  isInvited: v.exactOptional(v.literal(true)),
   /** They came along from the owner's last game. */
   hasFollowed: v.exactOptional(v.literal(true)),
   player,
@@ -159,6 +165,8 @@ const session = v.object({
   gpu: v.exactOptional(v.string()),
   isOpen: v.boolean(),
   visitors: v.array(visitor),
+  /** Those of the group whom this game's rules keep out. They have no access, and follow into the next game. */
+  excluded: v.exactOptional(v.array(visitor)),
   player,
   /** `device` has made it, and it ends with that device. */
   phoneCode: v.exactOptional(v.object({ id: v.string(), hash, device: v.string() })),

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// A session's group: its owner, its phones and the friends who play along. It keeps its order from game to game.
+// A session's group: its owner, its phones, and the friends and guests who play along. It keeps its order from game to game.
 
 import type { Accounts, Session, Visitor } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { Facts } from './facts.ts'
-import { dropStaleVisitors } from './visitors.ts'
+import { dropStaleVisitors, everybodyOf } from './visitors.ts'
 
 /** Somebody who is away for this long has probably gone home, and must not hold a low number in the next game. */
 const GONE_MS = 5 * MINUTE_MS
@@ -29,9 +29,9 @@ export function followPlayers(session: Session, facts: Facts): void {
   }
 }
 
-/** Takes those of the group along who may play the next game, and numbers them from 0 in their order. */
+/** Takes the group along, and numbers those who may play the next game from 0 in their order. */
 export function carryGroup(accounts: Accounts, before: Session, next: Session, facts: Facts): void {
-  next.visitors = before.visitors
+  next.visitors = everybodyOf(before)
     .filter(({ role, hash }) => role === 'player' && hash === undefined)
     .map((visitor) => ({ ...visitor, hasFollowed: true }))
   dropStaleVisitors(accounts, next, facts)

@@ -40,6 +40,9 @@ export function joinPhone(
 ): string {
   const { session, device } = readPhoneCode(state, code)
   if (session.visitors.some(({ phone }) => phone?.hash === hashOf(earlier))) return earlier
+  // A phone that could not follow into this game joins anew, and must not be in the next one twice.
+  if (session.excluded !== undefined)
+    session.excluded = session.excluded.filter(({ phone }) => phone?.hash !== hashOf(earlier))
   return addPhone(session, { device, isOwn: false }, facts)
 }
 

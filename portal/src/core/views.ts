@@ -25,7 +25,7 @@ import { findPerson, maySee } from './people.ts'
 import { showingDevice } from './phones.ts'
 import { maxSessions, sessionOf } from './sessions.ts'
 import { ownerOf, testerName } from './test-links.ts'
-import { accessOf, findVisitor, guestName } from './visitors.ts'
+import { accessOf, findVisitor, guestName, openParty, outsideOf } from './visitors.ts'
 
 /** How long before a session ends by itself its visitors are told. */
 const WARNING_MS = 2 * MINUTE_MS
@@ -38,6 +38,7 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
   const left = Math.max(0, Math.ceil(leftTodayMs(state.accounts.limits, person, session, facts.nowMs) / MINUTE_MS))
   const playsOnly = device.by === 'code'
   const { closed } = state.accounts
+  const party = openParty(person, facts.nowMs)
   return {
     me: {
       handle,
@@ -51,14 +52,13 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
     devices: playsOnly ? [] : deviceViews(person, facts),
     recent,
     ...(favourites && { favourites }),
+    ...(party && { party: { id: party.id, expiresUnixMs: party.until } }),
     ...(session && { session: sessionView(state, session, facts) }),
     ...(ended && { ended }),
     ...(closed && { closed: { message: closed.message, endsUnixMs: closed.endsAt } }),
     friends: [...state.play.sessions, ...state.play.queue]
-      .filter((one) => one.readyAt !== undefined || findVisitor(one, caller)?.hasFollowed)
       .filter((one) => one !== session && one.test === undefined)
-      .filter((one) => maySee(state.accounts, person, facts.games.get(one.game)))
-      .map((one) => friendView(state, one, caller, facts)),
+      .flatMap((one) => friendView(state, one, caller, facts) ?? []),
   }
 }
 
@@ -97,15 +97,24 @@ export function sessionView(state: State, session: Session, facts: Facts): Sessi
     ...(phoneCode && { phoneCode: phoneCode.id }),
     ...(shownOn && { shownOn }),
     ...(screen && { screen }),
-    visitors: session.visitors
-      .filter(({ isRemoved }) => isRemoved !== true)
-      .map((visitor) => visitorView(state.accounts, session, visitor, facts)),
+    ...peopleOf(state.accounts, session, facts),
+  }
+}
+
+function peopleOf(accounts: Accounts, session: Session, facts: Facts): Pick<SessionView, 'visitors' | 'excluded'> {
+  const { visitors, excluded = [] } = session
+  const view = (visitor: Visitor): VisitorView => visitorView(accounts, session, visitor, facts)
+  return {
+    visitors: visitors.filter(({ isRemoved }) => isRemoved !== true).map(view),
+    ...(excluded.length > 0 && { excluded: excluded.map(view) }),
   }
 }
 
 /** What a guest link or a phone may know of its session. */
 export function guestView(state: State, session: Session, visitor: Visitor, facts: Facts): GuestView {
   const name = guestName(state.accounts, session, visitor)
+  const outside = outsideOf(session, visitor, facts)
+  if (outside !== undefined) return { sessionId: '', title: '', name, nowUnixMs: facts.nowMs, isWaiting: true, outside }
   return { title: session.title, name, nowUnixMs: facts.nowMs, ...visitView(state, session, visitor, facts) }
 }
 
@@ -181,7 +190,7 @@ function endingOf(state: State, session: Session, facts: Facts): { ending?: Endi
 }
 
 function visitorView(accounts: Accounts, session: Session, visitor: Visitor, facts: Facts): VisitorView {
-  const { id, person, role, request, phone, device, codecs } = visitor
+  const { id, person, role, request, phone, device, codecs, guest, isInvited } = visitor
   const player = facts.playerOf(session.room, id)
   const isHere = facts.isPassConnected(id)
   const { codec, otherCodecs = [] } = facts.videoOf(session.room)
@@ -193,12 +202,12 @@ function visitorView(accounts: Accounts, session: Session, visitor: Visitor, fac
     role,
     isHere,
     asks: request === 'asked',
-    ...(person === undefined
-      ? { guestName: guestName(accounts, session, visitor) }
-      : { name: named(accounts, person).name }),
+    ...(person === undefined ? { guestName: guestName(accounts, session, visitor) } : named(accounts, person)),
     ...(phone && { phone: phone.isOwn && device !== undefined ? { ownDevice: device } : {} }),
     ...(player !== undefined && { player }),
     ...(lacksCodec && { lacksCodec }),
+    ...(guest && { isGuest: true }),
+    ...(isInvited && { isInvited }),
   }
 }
 
@@ -215,11 +224,19 @@ function visitView(
   }
 }
 
-function friendView(state: State, session: Session, caller: Caller, facts: Facts): FriendView {
-  const access = accessOf(session, caller)
+/** Undefined if the caller may not know of the session. */
+function friendView(state: State, session: Session, caller: Caller, facts: Facts): FriendView | undefined {
+  const owner = named(state.accounts, session.person)
   const visitor = findVisitor(session, caller)
+  if (!maySee(state.accounts, caller.person, facts.games.get(session.game)))
+    return session.excluded?.some(({ person }) => person === caller.person.handle)
+      ? { ...owner, isExcluded: true }
+      : undefined
+  if (session.readyAt === undefined && visitor?.hasFollowed !== true) return undefined
+  const access = accessOf(session, caller)
   return {
-    ...named(state.accounts, session.person),
+    ...owner,
+    ...(visitor?.isInvited && { isInvited: true }),
     ...(access && { access, game: session.game, ...visitView(state, session, visitor, facts) }),
     ...(visitor?.request && { request: visitor.request }),
   }

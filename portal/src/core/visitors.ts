@@ -1,19 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who besides its owner may be in a session: friends, hosts, phones and the holders of guest links.
+// Who besides its owner may be in a session: friends, hosts, phones, a party's guests and the holders of guest links.
 
 import { NestriError } from '@nestri/protocol'
 import type { Role } from '@nestri/protocol'
+import { GUEST_SUFFIX } from '@nestri/protocol/library'
 import { viewerName } from '@nestri/protocol/viewer'
 import { hashOf } from '@nestri/runtime'
-import { deviceId, isHost } from './devices.ts'
+import type { Game } from '../backend.ts'
+import { deviceId, isHost, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
-import type { Accounts, Device, Session, State, Visitor } from './documents.ts'
-import { newPassId, newSecret, refusal } from './facts.ts'
+import type { Accounts, Device, Person, Session, State, Visitor } from './documents.ts'
+import { MINUTE_MS, newPassId, newSecret, refusal } from './facts.ts'
 import type { Facts } from './facts.ts'
 import { isSandboxed } from './games.ts'
 import { findPerson, maySee } from './people.ts'
 
 const MAX_VISITORS = 32
+/** A party's guests leave when its owner has been away for this long. A reload or a restart takes less. */
+const OWNER_AWAY_MS = 2 * MINUTE_MS
+/** What the rules of a game see in a party's guest. */
+const STRANGER = { role: 'player' as const, groups: [] }
 
 /** The running session of `owner`, if the caller may know of it. Nobody visits a tester. */
 export function visibleSession({ accounts, play }: State, { person }: Caller, owner: string, facts: Facts): Session {
@@ -40,6 +46,7 @@ export function join(session: Session, caller: Caller, facts: Facts): Visitor {
   const visitor = friendOf(session, caller, facts)
   // Only a host gets here after a removal, and the owner has to see them.
   delete visitor.isRemoved
+  delete visitor.isInvited
   return visitor
 }
 
@@ -53,20 +60,21 @@ export function ask(session: Session, caller: Caller, facts: Facts): void {
 /** Returns who had asked. */
 export function answer(session: Session, id: string, yes: boolean): string {
   const visitor = session.visitors.find((one) => one.id === id && one.request === 'asked')
-  if (visitor?.person === undefined) throw refusal('this request is no longer open')
+  if (visitor === undefined) throw refusal('this request is no longer open')
   if (yes) {
     visitor.role = 'player'
     delete visitor.request
-  } else visitor.request = 'declined'
-  return visitor.person
+  } else if (visitor.guest === undefined) visitor.request = 'declined'
+  else keepVisitors(session, (one) => one.id !== id)
+  return visitor.person ?? `${visitor.guest?.name}${GUEST_SUFFIX}`
 }
 
 /** Returns whom it has removed. A new id makes their passes and resume tokens worthless. */
 export function removeVisitor(session: Session, id: string, facts: Facts): string {
-  const { person, phone } = session.visitors.find((one) => one.id === id) ?? {}
+  const { person, phone, guest } = everybodyOf(session).find((one) => one.id === id) ?? {}
   keepVisitors(session, (one) => one.id !== id)
   if (person !== undefined) session.visitors.push({ id: newPassId(facts), person, role: 'spectator', isRemoved: true })
-  return person ?? (phone === undefined ? 'guest link' : 'phone')
+  return person ?? (guest && guest.name + GUEST_SUFFIX) ?? (phone === undefined ? 'guest link' : 'phone')
 }
 
 export function addGuestLink(session: Session, role: Role, device: Device, facts: Facts): string {
@@ -75,17 +83,19 @@ export function addGuestLink(session: Session, role: Role, device: Device, facts
   return secret
 }
 
+/** Also finds a guest who has no access to the session's game. `outsideOf` tells. */
 export function guestOf({ play }: State, secret: string): { session: Session; visitor: Visitor } {
   const hash = hashOf(secret)
   for (const session of [...play.sessions, ...play.queue]) {
-    const visitor = session.visitors.find((one) => (one.phone ?? one).hash === hash)
+    const visitor = everybodyOf(session).find((one) => (one.phone ?? one.guest ?? one).hash === hash)
     if (visitor !== undefined) return { session, visitor }
   }
   throw new NestriError('ERR_GUEST_LINK')
 }
 
-/** The one name of a guest link or phone, in the room and in the library. */
-export function guestName(accounts: Accounts, session: Session, { id, phone }: Visitor): string {
+/** The one name of a guest or phone, in the room and in the library. */
+export function guestName(accounts: Accounts, session: Session, { id, phone, guest }: Visitor): string {
+  if (guest !== undefined) return guest.name + GUEST_SUFFIX
   return (phone?.isOwn ? findPerson(accounts, session.person)?.name : undefined) ?? viewerName(id)
 }
 
@@ -95,30 +105,69 @@ export function setOpen(accounts: Accounts, session: Session, isOpen: boolean, f
   for (const visitor of session.visitors) if (!isAdmitted(accounts, session, visitor)) visitor.id = newPassId(facts)
 }
 
+/** Those with access to the game, those who ask for it, and those who wait for the next one. */
+export function everybodyOf({ visitors, excluded = [] }: Session): Visitor[] {
+  return [...visitors, ...excluded]
+}
+
+/** Why a guest or phone may know nothing of the session's game. Undefined if they may. */
+export function outsideOf(session: Session, visitor: Visitor, facts: Facts): 'asking' | 'excluded' | undefined {
+  if (visitor.guest !== undefined && visitor.request !== undefined) return 'asking'
+  // Without the game's rules, a guest who is not in yet stays out.
+  const isUnknown = visitor.guest !== undefined && !facts.games.has(session.game) && !facts.isPassConnected(visitor.id)
+  return isUnknown || !session.visitors.some(({ id }) => id === visitor.id) ? 'excluded' : undefined
+}
+
+/** A person's party link, unless it has expired or its device is gone. */
+export function openParty(person: Person | undefined, nowMs: number): Person['party'] {
+  const { party, devices = [], role } = person ?? {}
+  const hasDevice = devices.some((device) => deviceId(device) === party?.device && isValid(device, nowMs))
+  return party !== undefined && hasDevice && role !== 'waiting' && nowMs < party.until ? party : undefined
+}
+
+export function isOwnerHere({ person, pass }: Session, facts: Facts): boolean {
+  return facts.nowMs - Math.max(facts.pageSeenMs(person), facts.passSeenMs(pass)) < OWNER_AWAY_MS
+}
+
 /**
- * Drops friends who were removed from the library, or have lost the right to the game or to watch as a host, and the guest
- * links, phones and code of devices that are gone. Guests who have followed go if the game is not, or no longer, sandboxed.
+ * Drops friends who were removed from the library or have lost the right to watch, the guest links, phones and code of
+ * devices that are gone, and the guests of a party that has ended. Of the group, those whom the game's rules keep out move
+ * to `excluded`, and others who have lost the right to the game are dropped.
  */
-export function dropStaleVisitors(accounts: Accounts, session: Session, { games }: Facts): void {
-  const game = games.get(session.game)
-  const hasDevice = (id: string): boolean =>
-    findPerson(accounts, session.person)?.devices.some((device) => deviceId(device) === id) === true
+export function dropStaleVisitors(accounts: Accounts, session: Session, facts: Facts): void {
+  const owner = findPerson(accounts, session.person)
+  const hasDevice = (id: string): boolean => owner?.devices.some((device) => deviceId(device) === id) === true
   if (session.phoneCode !== undefined && !hasDevice(session.phoneCode.device)) delete session.phoneCode
   keepVisitors(session, (visitor) => {
-    if (visitor.hasFollowed && visitor.phone?.isOwn === false && game !== undefined && !isSandboxed(game)) return false
-    if (visitor.device !== undefined) return hasDevice(visitor.device)
-    if (visitor.person === undefined || visitor.isRemoved === true) return true
-    const person = findPerson(accounts, visitor.person)
-    const hasRight = game === undefined ? person !== undefined : maySee(accounts, person, game)
-    return hasRight && (visitor.request !== undefined || isAdmitted(accounts, session, visitor))
+    const { guest, device, person, isRemoved, request } = visitor
+    if (guest !== undefined) return guest.link === openParty(owner, facts.nowMs)?.id && isOwnerHere(session, facts)
+    if (device !== undefined) return hasDevice(device)
+    if (person === undefined || isRemoved === true) return true
+    const { role = 'waiting' } = findPerson(accounts, person) ?? {}
+    return role !== 'waiting' && (request !== undefined || isAdmitted(accounts, session, visitor))
   })
+  const keptOut = session.visitors.filter((visitor) => isKeptOut(accounts, visitor, facts.games.get(session.game)))
+  if (keptOut.length === 0) return
+  keepVisitors(session, (visitor) => !keptOut.includes(visitor))
+  session.excluded = [...(session.excluded ?? []), ...keptOut.filter(({ role }) => role === 'player')]
+}
+
+/** A game that has left the catalog runs on, and keeps its visitors. */
+function isKeptOut(accounts: Accounts, visitor: Visitor, game: Game | undefined): boolean {
+  const { person, guest, phone, hasFollowed, isRemoved, request } = visitor
+  if (game === undefined || isRemoved === true) return false
+  if (person !== undefined) return !maySee(accounts, findPerson(accounts, person), game)
+  if (guest !== undefined) return request === undefined && !(isSandboxed(game) && maySee(accounts, STRANGER, game))
+  return hasFollowed === true && phone?.isOwn === false && !isSandboxed(game)
 }
 
 /** Removes all others. The code goes with any phone, which could otherwise return by it. */
 export function keepVisitors(session: Session, isKept: (visitor: Visitor) => boolean): void {
-  const dropped = session.visitors.filter((visitor) => !isKept(visitor))
+  const dropped = everybodyOf(session).filter((visitor) => !isKept(visitor))
+  if (dropped.length === 0) return
   if (dropped.some(({ phone }) => phone !== undefined)) delete session.phoneCode
-  if (dropped.length > 0) session.visitors = session.visitors.filter((visitor) => !dropped.includes(visitor))
+  session.visitors = session.visitors.filter((visitor) => !dropped.includes(visitor))
+  if (session.excluded !== undefined) session.excluded = session.excluded.filter((one) => !dropped.includes(one))
 }
 
 /** The ids that the passes of a session's viewers may have. A viewer with any other id is removed. */
@@ -137,8 +186,9 @@ export function devicePassId(admission: string, device: Device): string {
   return admission.slice(0, 4) + deviceId(device).slice(4)
 }
 
-function isAdmitted(accounts: Accounts, { isOpen }: Session, { person, role, isRemoved }: Visitor): boolean {
+function isAdmitted(accounts: Accounts, { isOpen }: Session, { person, role, isRemoved, guest }: Visitor): boolean {
   if (isRemoved === true) return false
+  if (guest !== undefined) return role === 'player'
   return isOpen || role === 'player' || person === undefined || findPerson(accounts, person)?.role === 'host'
 }
 
@@ -148,9 +198,11 @@ function friendOf(session: Session, caller: Caller, facts: Facts): Visitor {
 }
 
 /** @throws {NestriError} ERR_LIBRARY_FULL */
-export function addVisitor({ visitors }: Session, visitor: Visitor, isForced = false): Visitor {
-  if (!isForced && visitors.filter(({ isRemoved }) => isRemoved !== true).length >= MAX_VISITORS)
+export function addVisitor(session: Session, visitor: Visitor, isForced = false): Visitor {
+  // A friend who has got the right to this game meanwhile must not be in the group twice.
+  if (visitor.person !== undefined) keepVisitors(session, ({ person }) => person !== visitor.person)
+  if (!isForced && everybodyOf(session).filter(({ isRemoved }) => isRemoved !== true).length >= MAX_VISITORS)
     throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_VISITORS} visitors and guest links in one session` })
-  visitors.push(visitor)
+  session.visitors.push(visitor)
   return visitor
 }

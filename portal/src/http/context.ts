@@ -122,8 +122,18 @@ export function signIn(context: Context, token: string): void {
   exchange.keepTokens([token, ...exchange.tokens.filter((other) => handleOf(other) !== handleOf(token))])
 }
 
-export async function signPass({ backend, now }: Context, { title, system, ...claims }: Admission): Promise<Pass> {
+export async function signPass(
+  { backend, now }: Context,
+  { title, system, description, ...claims }: Admission,
+): Promise<Pass> {
   const room = `${backend.roomPrefix}${claims.room}`
   const token = await backend.sign({ ...claims, use: 'pass', room, exp: expiry(now(), PASS_SECONDS) })
-  return { room, token, role: claims.role, title, ...(system !== undefined && { system }) }
+  return {
+    room,
+    token,
+    role: claims.role,
+    title,
+    ...(system !== undefined && { system }),
+    ...(description && { description }),
+  }
 }

@@ -15,6 +15,7 @@ import { refusal } from '../core/facts.ts'
 import type { Facts } from '../core/facts.ts'
 import { searchFound } from '../core/game-views.ts'
 import { editGame, foundGame, setFavourite, share } from '../core/games.ts'
+import { friendsFor, inviteFriend, newPartyLink } from '../core/party.ts'
 import { addPlayer, editPerson, hasHome, invite, newHandle, personOf, removePerson, rename } from '../core/people.ts'
 import { isOwnPhone, joinOwnPhone, newPhoneCode } from '../core/phones.ts'
 import { removePin, setPin } from '../core/pins.ts'
@@ -145,7 +146,25 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     ask(visibleSession(change.state, change, owner, change.facts), change, change.facts)
     return { target: owner }
   },
-  answer: ({ id, yes }, change) => ({ target: `${answer(ownSession(change), id, yes)}: ${yes ? 'yes' : 'no'}` }),
+  'list-friends': (_, change) => ({
+    result: { friends: friendsFor(change.library.state.accounts, ownSession(change), change.facts) },
+  }),
+  'invite-friend': ({ person }, change) => {
+    inviteFriend(change.state, ownSession(change), person, change.facts)
+    return { target: person }
+  },
+  'party-link': (body, { person, device, facts }) => ({
+    target: device.name,
+    result: newPartyLink({ person, device }, body, facts),
+  }),
+  'revoke-party-link': (_, { person }) => {
+    if (person.party === undefined) return {}
+    delete person.party
+    return { target: '' }
+  },
+  answer: ({ id, yes }, change) => ({
+    target: `${answer(ownOrQueuedSession(change), id, yes)}: ${yes ? 'yes' : 'no'}`,
+  }),
   'remove-visitor': ({ id }, change) => ({ target: removeVisitor(ownOrQueuedSession(change), id, change.facts) }),
 
   'guest-link': ({ role }, change) => ({

@@ -7,6 +7,7 @@ import { admitGuest } from '../core/admissions.ts'
 import { deviceId, removeDevice } from '../core/devices.ts'
 import { isTimeZone } from '../core/documents.ts'
 import type { Person } from '../core/documents.ts'
+import { joinParty, leaveParty, partyOf } from '../core/party.ts'
 import { acceptInvite, invitedPerson, personOf } from '../core/people.ts'
 import { joinOwnPhone, joinPhone, readPhoneCode } from '../core/phones.ts'
 import { unlock } from '../core/pins.ts'
@@ -75,6 +76,22 @@ export const PUBLIC_HANDLERS: Handlers = {
       return joinOwnPhone(readPhoneCode(state, body.code).session, caller, facts)
     })
     return { secret }
+  },
+  'read-party': ({ secret }, context) => {
+    const { owner, session } = guess(context, () => partyOf(context.library.state, secret, context.library.facts()))
+    return session === undefined ? {} : { owner: owner.name }
+  },
+  'join-party': async (body, context) => {
+    const { rates, exchange, library } = context
+    const { owner, link } = guess(context, () => partyOf(library.state, body.secret, library.facts()))
+    rates.take('party requests', link)
+    exchange.target = owner.handle
+    return { secret: await applyChange(context, (state, facts) => joinParty(state, body, facts)) }
+  },
+  'leave-party': async ({ secret }, context) => {
+    if (guess(context, () => guestOf(context.library.state, secret)).visitor.guest === undefined) return {}
+    await applyChange(context, (state) => leaveParty(state, secret))
+    return {}
   },
   switch: async ({ person, pin }, context) => {
     const caller = callersOf(context).find((one) => one.person.handle === person)

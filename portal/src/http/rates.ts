@@ -18,6 +18,7 @@ export const PER_MINUTE = {
   'requests to play along': 6,
   'sign-ins': 30,
   'guest joins': 60,
+  'party requests': 20,
 }
 export type RateName = keyof typeof PER_MINUTE
 /** Beyond this, the oldest count is forgotten. */

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// The life of a party link. state/group-model.test.ts covers who is in the group.
+
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Site } from '../../test/site.ts'
+
+const DAY_MS = 24 * 3_600_000
+
+test('a party link lasts 30 days, and stays dead when the clock is set back', async () => {
+  await using site = await Site.open()
+  const [ada, guest] = [await site.invite('Ada'), site.client()]
+  const { secret, expiresUnixMs } = await ada.send('party-link', {})
+  assert.equal(expiresUnixMs, site.world.nowMs + 30 * DAY_MS)
+  await site.restart()
+  site.world.nowMs = expiresUnixMs - 1
+  assert.deepEqual(await guest.send('read-party', { secret }), {}, 'nobody plays, so it names nobody')
+  site.world.nowMs = expiresUnixMs
+  await ada.send('dismiss', {})
+  site.world.nowMs -= DAY_MS
+  assert.equal(await guest.attempt('read-party', { secret }), 'ERR_PARTY_LINK')
+})
+
+test("a party link ends with the device that made it, and a guest's name says that they are one", async () => {
+  await using site = await Site.open()
+  const [ada, guest] = [await site.invite('Ada'), site.client()]
+  const { secret } = await ada.send('party-link', { days: 2 })
+  await ada.send('play', { game: 'kart' })
+  const own = await guest.send('join-party', { secret, name: ' Host ' })
+  const { me, session } = await ada.view('state')
+  assert.equal(session?.visitors[0]?.guestName, 'Host (guest)')
+  assert.equal((await site.host.send('read-device-removal', { id: me.device })).guestLinks, 1)
+  await site.host.send('remove-device', { id: me.device })
+  assert.equal(await guest.attempt('read-party', { secret }), 'ERR_PARTY_LINK')
+  assert.equal(await guest.attempt('read-guest', own), 'ERR_GUEST_LINK')
+})
+
+test('guests who leave make room for others, and revoking no link writes nothing to the log', async () => {
+  await using site = await Site.open()
+  const [ada, guest] = [await site.invite('Ada'), site.client()]
+  await ada.send('revoke-party-link', {})
+  assert.doesNotMatch(JSON.stringify(site.audit), /revoke-party-link/)
+  const { secret } = await ada.send('party-link', {})
+  await ada.send('play', { game: 'kart' })
+  const own = await guest.send('join-party', { secret, name: 'Kim' })
+  await guest.send('leave-party', own)
+  assert.deepEqual((await ada.view('state')).session?.visitors, [])
+  assert.equal(await guest.attempt('read-guest', own), 'ERR_GUEST_LINK')
+})
