@@ -8,6 +8,8 @@ import { asServiceUser, sudoHint } from './control/service-user.ts'
 import { askAll } from './control/socket.ts'
 import { openScreen } from './terminal/open-screen.ts'
 
+const HOST_CAPTION = 'Keep this code to yourself: it signs a phone in as the host.'
+
 await runApp({ name: 'host-link', logLevel: 'warn' }, async () => {
   parseCommand('host-link', process.argv.slice(2))
   const config = asServiceUser(readConfig({ isQuiet: true }))
@@ -19,7 +21,7 @@ await runApp({ name: 'host-link', logLevel: 'warn' }, async () => {
     if ('problem' in reply)
       throw new ExitError(1, `The ${reply.kind} has no link to give: ${printable(reply.problem)}.`)
     const [first = ''] = Object.values(reply.answer).flat()
-    screen.qrCode(first)
+    screen.qrCode(first, reply.kind === 'library' ? HOST_CAPTION : 'Scan this to play.')
     // A bare link, as on a cluster, so that scripts can use it.
     if (reply.kind === 'library') screen.line(printable(first))
     else screen.linkTable(reply.answer, [])

@@ -26,7 +26,7 @@ function list(room: string, { origin, links }: RoomLinks, only?: string): void {
   screen.line(`Room ${room}`)
   for (const { name, role, secret } of shown) {
     screen.line(`  ${name.padEnd(width)}  ${role === 'player' ? 'plays  ' : 'watches'}  ${shortLink(origin, secret)}`)
-    if (only !== undefined) screen.qrCode(shortLink(origin, secret))
+    if (only !== undefined) screen.qrCode(shortLink(origin, secret), `This code is the link of ${name}.`)
   }
 }
 

@@ -142,7 +142,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
   const parts = { ...options, host, catalog, scratchFolder: data.scratchFolder, onChange: () => onChange() }
   const scan = scanner(catalog, options, parts.onChange)
   const installs = stack.use(new Installs({ ...parts, scan }))
-  const sessions = stack.use(new Sessions({ ...parts, installs }))
+  const sessions = stack.use(new Sessions({ ...parts, installs, isSwitchingOff: () => signal.aborted }))
   options.onKill(() => {
     sessions.kill()
     host.kill()

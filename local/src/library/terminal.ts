@@ -47,7 +47,7 @@ export function showLinks(
   ]
   if (invite === undefined) return screen.linkTable({ Library }, ['nestri host-link signs you in.', ...notes])
   const link = hostOrigin(host, internet, url) + invite
-  if (!isAlone) screen.qrCode(link)
+  if (!isAlone) screen.qrCode(Library.join(), 'Scan this to open the library. It signs nobody in.')
   screen.linkTable({ Library, Host: [link] }, [
     'The Host link signs you in, once. Invite your friends on the page.',
     ...notes,

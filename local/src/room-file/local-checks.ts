@@ -42,7 +42,8 @@ const CLUSTER_FIELDS: readonly string[] = [
   'scheduling',
   'resources',
 ]
-const SANDBOX_IGNORES = ['resources.requests', 'resources.limits.cpu']
+/** Requests only place a pod, so a game that runs on both needs no note about them. */
+const SANDBOX_IGNORES = ['resources.limits.cpu']
 const SESSION_DEFAULTS = sessionSpec({ ...NESTRI_GAME_DEFAULT_SPEC, title: '', room: {} })
 
 /** Compares a room with what one machine without a cluster can do. */

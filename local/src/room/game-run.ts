@@ -10,6 +10,7 @@ import type { AdoptedHome } from '@nestri/homes'
 import { MAX_TRIAL_MS, PREPARING_WINDOWS, toGameEnv, TRYING_GPU } from '@nestri/protocol'
 import type { JoinResult, NestriRoom, RoomInfo } from '@nestri/protocol'
 import type { GameIdentity, Wish } from '@nestri/protocol/library'
+import type { WaitCause } from '@nestri/protocol/viewer'
 import { untilAborted } from '@nestri/runtime'
 import type { LaunchConfig } from '../config.ts'
 import { homePlaces, openHome, openScratchHome } from './home.ts'
@@ -19,6 +20,7 @@ import { nameAtRelay } from '../plan/plan-input.ts'
 import { withStartTimeout } from '../process/programs.ts'
 import { startRunner } from './runner.ts'
 import type { Runner } from './runner.ts'
+import { SwitchOff } from './switch-off.ts'
 import { gameAccount } from '../sandbox/command.ts'
 import { WINE_FOLDER } from '../sandbox/layout.ts'
 import { openSandbox } from '../sandbox/sandbox.ts'
@@ -50,6 +52,8 @@ export interface GameRunOptions {
   screen: Screen
   /** Aborting it ends the run. */
   signal: AbortSignal
+  /** Whether the run ends because the launcher does. */
+  isSwitchingOff: () => boolean
 }
 
 interface Events {
@@ -140,6 +144,8 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     }
     if (sandbox !== undefined)
       watchSandbox(sandbox, { mark: `${runId}-`, signal: watchdogSignal, onBreach }).catch(end.reject)
+    const switchOff = new SwitchOff(this.#orderlyEnd(hasGame), hasGame, this.home?.folder)
+    this.#tellOnEnd(switchOff, host, 'after')
     this.#runner = this.#playStack.use(
       startRunner(host, {
         room,
@@ -155,11 +161,13 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         wasLive: () => this.#wasLive,
         onStep: (change) => {
           this.emit('step', change)
+          switchOff.onStep(change)
           if (change.detail === TRYING_GPU) extraStartMs = MAX_TRIAL_MS
           if (change.endsRoom === true) end.resolve()
         },
       }),
     )
+    this.#tellOnEnd(switchOff, host, 'before')
     const ended = Promise.race([end.promise, this.#runner.failed, untilAborted(signal)])
     const watch = new AbortController()
     try {
@@ -188,6 +196,18 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     // Releases the sandbox and the home after `stop`, even if that throws.
     await using _homeAndSandbox = this.#stack
     await this.stop()
+  }
+
+  #tellOnEnd(switchOff: SwitchOff, host: Host, when: 'before' | 'after'): void {
+    const { room, isSwitchingOff } = this.#options
+    this.#playStack.defer(async () => await (isSwitchingOff() ? switchOff.tell(host, room, when) : undefined))
+  }
+
+  /** What quitting in time means for the progress in this game. */
+  #orderlyEnd(hasGame: boolean): WaitCause {
+    const { home } = this.#options
+    if (!hasGame) return 'off'
+    return home !== undefined && 'scratchFolder' in home ? 'off-nothing' : 'off-quit'
   }
 
   async #prepareWine(): Promise<string | undefined> {

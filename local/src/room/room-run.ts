@@ -52,7 +52,8 @@ export async function makeRoomRun(options: RoomRunOptions, config: LaunchConfig)
     ? { support: await probeSandbox(config), network, keepsPersonal: true, files: [path] }
     : undefined
   const output = new GameOutput(room.spec.runner.workingDirectory)
-  return new GameRun({ room, game: room.metadata.name, home, sandbox, args, config, screen, signal })
+  const isSwitchingOff = (): boolean => signal.aborted
+  return new GameRun({ room, game: room.metadata.name, home, sandbox, args, config, screen, signal, isSwitchingOff })
     .on('wait', (message) => screen.step(message))
     .on('notice', (text) => screen.status(text))
     .on('step', (change) => {

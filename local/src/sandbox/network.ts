@@ -43,7 +43,7 @@ export function chooseNetwork(
   if (network === wanted) return { network }
   return {
     network,
-    notice: `the game gets the network ${network} instead of ${wanted}, because ${reasons.join(', and ')}`,
+    notice: `the game has ${network === 'none' ? 'no Internet' : 'the Internet, but not your LAN'}, because ${reasons.join(', and ')}`,
   }
 }
 

@@ -11,6 +11,7 @@ import {
   formatEnvProblems,
   fromRelayEnv,
   missingPrograms,
+  NESTRI_ROOM_DEFAULT_SPEC,
   NestriError,
   NOT_INSTALLED,
   otherSoundServer,
@@ -228,9 +229,11 @@ function withSoundServer({ room, notes }: RoomToRun, path: string): Pick<RoomToR
   if (!isSoundServer(audio.captureMethod)) return { room, notes }
   const captureMethod = takeSoundServer(audio.captureMethod, (program) => findProgram(program, path) !== undefined)
   if (captureMethod === audio.captureMethod) return { room, notes }
+  const isDefault = audio.captureMethod === NESTRI_ROOM_DEFAULT_SPEC.audio.captureMethod
   return {
     room: { ...room, spec: { ...room.spec, audio: { ...audio, captureMethod } } },
-    notes: [...notes, otherSoundServer(audio.captureMethod, captureMethod)],
+    // Nobody has chosen the default, and the other server does the same job.
+    notes: isDefault ? notes : [...notes, otherSoundServer(audio.captureMethod, captureMethod)],
   }
 }
 

@@ -58,7 +58,7 @@ export class Screen {
       const notes = shown.notes.filter((note) => !note.startsWith('Ctrl-C'))
       return this.linkTable({}, ["nestri host-link prints the room's links.", ...notes])
     }
-    if (shown.code !== undefined) this.qrCode(shown.code)
+    if (shown.code !== undefined) this.qrCode(shown.code, 'Scan this to play.')
     this.linkTable(linksByTitle(shown), shown.notes)
   }
 
@@ -81,13 +81,15 @@ export class Screen {
     this.#running = true
   }
 
-  qrCode(link: string): void {
+  /** @param caption says what scanning the code does */
+  qrCode(link: string, caption: string): void {
     if (this.#options.isTerminal !== true) return
     this.line('')
     // The blocks are the light modules. Without colours, the terminal is taken to be dark.
     for (const row of renderUnicodeCompact(link, { border: 2 }).split('\n')) {
       this.line(`  ${this.#options.colour ? `\u001b[97;40m${row}\u001b[0m` : row}`)
     }
+    this.line(`  ${printable(caption)}`)
   }
 
   line(text: string): void {

@@ -37,6 +37,7 @@ export interface SessionOptions {
   screen: Screen
   /** For the homes of games that keep nothing. */
   scratchFolder: string
+  isSwitchingOff: () => boolean
   onChange: () => void
 }
 
@@ -121,6 +122,7 @@ export class SessionRun {
       config,
       screen,
       signal: this.#end.signal,
+      isSwitchingOff: this.#options.isSwitchingOff,
     })
     this.#game = run
     catalog.sandboxes?.setNotices(game.id, [])
