@@ -3,18 +3,19 @@
 
 import './shared/polyfills.ts'
 import './styles/game.css'
-import './styles/menu.css'
 import './styles/messages.css'
 import './styles/pad.css'
-import './styles/sheet.css'
-import { readLink } from '@nestri/protocol/viewer'
+import './styles/players.css'
+import { type Link, readLink } from '@nestri/protocol/viewer'
 import { NO_ROOM, publishDiagnostics } from './room/diagnostics.ts'
 import { openRoomList } from './rooms/room-list.ts'
 import { RoomPage } from './room/room-page.ts'
+import type { OpenMenu } from './room/visit.ts'
 import { browserProblem } from './shared/browser-needs.ts'
 
 /** A link that has no video by then shows what it waits for. */
 const OPENING_MS = 700
+const MENU_AFTER_MS = 1_500
 
 const root = document.getElementById('app') ?? document.body
 const url = new URL(location.href)
@@ -30,6 +31,16 @@ async function openFrontPage(): Promise<void> {
   openLibrary(root)
 }
 
+/** The menu's code is loaded after the join, which it would slow down, or when somebody asks for it sooner. */
+function openRoom(roomLink: Link & { room: string }): void {
+  let loading: Promise<OpenMenu> | undefined
+  const loadMenu = async (): Promise<OpenMenu> =>
+    await (loading ??= import('./library/menu/room-menu.tsx').then(({ attachMenu }) => attachMenu(root, page)))
+  const page = new RoomPage(root, roomLink, (at) => void loadMenu().then((open) => open(at)))
+  setTimeout(() => void loadMenu(), MENU_AFTER_MS)
+  publishDiagnostics(page.diagnostics())
+}
+
 function openPage(): void {
   if (link.room === undefined) {
     publishDiagnostics(NO_ROOM)
@@ -37,7 +48,7 @@ function openPage(): void {
   } else {
     root.classList.add('opening')
     setTimeout(() => root.classList.remove('opening'), OPENING_MS)
-    publishDiagnostics(new RoomPage(root, { ...link, room: link.room }).diagnostics())
+    openRoom({ ...link, room: link.room })
   }
 }
 

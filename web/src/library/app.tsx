@@ -10,6 +10,7 @@ import type { GameView, LibraryState } from '@nestri/protocol/library'
 import { render, type VNode } from 'preact'
 import { browserProblem } from '../shared/browser-needs.ts'
 import { probeDecoders } from '../shared/decoders.ts'
+import { el } from '../shared/dom.ts'
 import { joinIfAccepted } from './data/play.ts'
 import { connect, followScreen, followVisibility } from './data/portal.ts'
 import { watchRefreshRate } from './data/screen.ts'
@@ -25,6 +26,7 @@ import { GameScreen } from './screens/game.tsx'
 import { Home } from './screens/home.tsx'
 import { AcceptInvite, ConfirmCode, Refused, SignIn, Waiting, WhoPlays } from './screens/sign-in.tsx'
 import { OwnSession } from './session/own-session.tsx'
+import { PartyVisit } from './session/party-visit.tsx'
 import { PhoneVisit, ScannedCode } from './session/phone.tsx'
 import { TestVisit } from './session/test-visit.tsx'
 import { FriendVisit, GuestVisit } from './session/visit.tsx'
@@ -51,6 +53,7 @@ export function openLibrary(root: HTMLElement): void {
   // An effect may change the store in the middle of a render.
   onUpdate(() => queueMicrotask(show))
   document.addEventListener('visibilitychange', followVisibility)
+  offerInstall()
   watchRefreshRate()
   probeDecoders()
   startNavigation(() =>
@@ -61,14 +64,20 @@ export function openLibrary(root: HTMLElement): void {
   })
 }
 
+/** Not on the page of a link, which a Home Screen should keep in place of the library's address. */
+function offerInstall(): void {
+  if (visitScreen() === undefined)
+    document.head.append(el('link', { attributes: { rel: 'manifest', href: 'app.webmanifest' } }))
+}
+
 function screen(): VNode | null {
   const { greeting, state, games } = store
-  const [guest, invite, test] = [fragment('guest'), fragment('invite'), fragment('test')]
+  const [visit, invite] = [visitScreen(), fragment('invite')]
   if (greeting === undefined) return loading()
-  const lack = needsVideo() ? browserProblem() : undefined
+  const lack =
+    visit !== undefined || ['play', 'watch'].some((name) => query(name) !== null) ? browserProblem() : undefined
   if (lack !== undefined) return <Refused title="This browser cannot play" problem={lack} />
-  if (guest !== undefined) return guestScreen(guest)
-  if (test !== undefined) return <TestVisit key={test} secret={test} />
+  if (visit !== undefined) return visit
   if (invite !== undefined) return <AcceptInvite secret={invite} />
   if (greeting.people.length === 0 || query('sign-in') !== null || fragment('problem') !== undefined)
     return <SignIn greeting={greeting} />
@@ -76,13 +85,14 @@ function screen(): VNode | null {
   return state === undefined || games === undefined ? loading() : memberScreen(state, games)
 }
 
-function needsVideo(): boolean {
-  return (fragment('guest') ?? fragment('test')) !== undefined || ['play', 'watch'].some((name) => query(name) !== null)
-}
-
-function guestScreen(secret: string): VNode {
-  if (query('scan') !== null) return <ScannedCode code={secret} />
-  return query('gamepad') === null ? <GuestVisit secret={secret} /> : <PhoneVisit key={secret} secret={secret} />
+/** The screen of a link that needs no account. */
+function visitScreen(): VNode | undefined {
+  const [guest, test, party] = [fragment('guest'), fragment('test'), fragment('party')]
+  if (test !== undefined) return <TestVisit key={test} secret={test} />
+  if (party !== undefined) return <PartyVisit key={party} link={party} />
+  if (guest === undefined) return undefined
+  if (query('scan') !== null) return <ScannedCode code={guest} />
+  return query('gamepad') === null ? <GuestVisit secret={guest} /> : <PhoneVisit key={guest} secret={guest} />
 }
 
 function loading(): VNode | null {

@@ -4,8 +4,15 @@
 import { remember, remembered } from '../shared/storage.ts'
 import { Gamepads, physicalGamepads } from './input/gamepads.ts'
 import type { Clock, InputSender } from './input/input-sender.ts'
-import { KeyboardGamepad, type KeyboardUse, keyboardUse } from './input/keyboard-gamepad.ts'
-import { gamepadOf } from './input/system-gamepads.ts'
+import {
+  GAMEPAD_KEYS,
+  type KeyBindings,
+  KeyboardGamepad,
+  type KeyboardUse,
+  keyboardUse,
+} from './input/keyboard-gamepad.ts'
+import { ownKeys } from './input/setups.ts'
+import { gamepadOf, isConsole } from './input/system-gamepads.ts'
 import { TouchGamepad } from './input/touch-gamepad/touch-gamepad.ts'
 import { VirtualGamepad } from './input/virtual-gamepad.ts'
 import type { Visit } from './visit.ts'
@@ -50,6 +57,8 @@ export class GamepadControl {
   /** The choice is for one game: in the next, it would take away keys that the player needs. */
   readonly #keyboardKey: string
   #isKeyboardGamepad = false
+  /** The player has brought the touch gamepad back beside a physical one. */
+  #keepsTouch = false
 
   constructor(options: GamepadControlOptions) {
     this.#options = options
@@ -59,27 +68,32 @@ export class GamepadControl {
     const keys = new VirtualGamepad(clock, () => this.all.start())
     this.all = new Gamepads({
       gamepads: () => (signal.aborted || visit?.mode === 'screen' ? [] : [...physicalGamepads(), fingers, keys]),
-      hasChord: visit !== undefined,
+      hasChord: true,
       sender,
       clock,
       onJoin,
     })
     this.touch = new TouchGamepad({ signal, page, system: gamepadOf(visit?.system), output: fingers, onStickTap })
-    this.#keyboard = new KeyboardGamepad(keys)
+    this.#keyboard = new KeyboardGamepad(keys, () => this.keys)
     addEventListener('blur', () => this.#lift(), { signal })
     document.addEventListener('visibilitychange', () => this.#lift(), { signal })
   }
 
   get hasPhysical(): boolean {
-    return physicalGamepads().some(Boolean)
+    return physicalGamepads().some(({ buttons }) => buttons.length > 0)
+  }
+
+  /** The keys of the keyboard's gamepad. */
+  get keys(): KeyBindings {
+    return ownKeys() ?? GAMEPAD_KEYS
   }
 
   /** Whether the gamepad on the screen is wanted; undefined if this page cannot have one. */
   get wantsTouch(): boolean | undefined {
     const { isTouchDevice, visit, hasKeys } = this.#options
     // A TV's remote is a coarse pointer too.
-    if (!isTouchDevice() || navigator.maxTouchPoints === 0 || this.hasPhysical || visit?.mode === 'screen')
-      return undefined
+    if (!isTouchDevice() || navigator.maxTouchPoints === 0 || visit?.mode === 'screen') return undefined
+    if (this.all.isPhysicalInUse && !this.#keepsTouch) return false
     if (visit?.mode === 'gamepad') return true
     const preference = remembered(TOUCH_GAMEPAD_KEY)
     if (preference !== undefined) return preference === 'shown'
@@ -89,7 +103,8 @@ export class GamepadControl {
   get keyboardUse(): KeyboardUse {
     const { visit, hasKeys, player, permission } = this.#options
     if (visit?.mode === 'screen' || permission() === 'no') return { isGamepad: false, canSwitch: false }
-    const choice = remembered(this.#keyboardKey)
+    // An emulator knows only its own keys, so the player's reach a console as a gamepad.
+    const choice = remembered(this.#keyboardKey) ?? (ownKeys() && isConsole(visit?.system) ? 'true' : undefined)
     return keyboardUse(
       { hasKeys: hasKeys(), player: player() },
       visit?.system,
@@ -97,8 +112,9 @@ export class GamepadControl {
     )
   }
 
-  toggleTouch(): void {
-    remember(TOUCH_GAMEPAD_KEY, this.wantsTouch === true ? 'hidden' : 'shown')
+  showTouch(isShown: boolean): void {
+    this.#keepsTouch = isShown && this.all.isPhysicalInUse
+    if (isShown || !this.all.isPhysicalInUse) remember(TOUCH_GAMEPAD_KEY, isShown ? 'shown' : 'hidden')
   }
 
   useKeyboard(isGamepad: boolean): void {

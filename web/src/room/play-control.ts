@@ -3,6 +3,7 @@
 // page only avoids sending input that would be discarded.
 
 import type { InputEvent } from '@nestri/protocol'
+import { isTv } from '../shared/browser-needs.ts'
 import { el } from '../shared/dom.ts'
 import { GamepadNotice } from '@nestri/protocol/viewer'
 import { GamepadControl, type SeatOptions } from './gamepad-control.ts'
@@ -10,6 +11,7 @@ import { type KeyLabels, watchKeyLabels } from './input/key-labels.ts'
 import { InputCapture, type ReleaseReason } from './input/input-capture.ts'
 import { type Clock, InputSender } from './input/input-sender.ts'
 import { KEY_ESC } from './input/keymap.ts'
+import { isConsole } from './input/system-gamepads.ts'
 import {
   canFillScreen,
   canFullscreen,
@@ -24,8 +26,11 @@ import {
 import { remember, remembered } from '../shared/storage.ts'
 import { ScreenReporter } from './screen-reporter.ts'
 import { TextBox } from './ui/text-box.ts'
-import type { MouseMode } from './ui/toolbar.ts'
+import type { OpenMenu } from './visit.ts'
 import type { TouchMode } from './input/touch-gestures.ts'
+
+/** How the mouse plays: `captured` = relative motion under pointer lock, `free` = the pointer's own position. */
+export type MouseMode = 'captured' | 'free'
 
 export interface PlayControlOptions extends SeatOptions {
   stage: HTMLElement
@@ -33,6 +38,7 @@ export interface PlayControlOptions extends SeatOptions {
   send: (channel: 'input' | 'motion', bytes: Uint8Array<ArrayBuffer>) => boolean
   onSent: (seq: number, atMs: number, event: InputEvent) => void
   onShortcut: (letter: string) => boolean
+  onMenu: OpenMenu
   /** See InputCaptureOptions. */
   onPaste: (press: () => void) => boolean
   onCopy: () => void
@@ -67,14 +73,14 @@ export class PlayControl {
   readonly screen: ScreenReporter
   readonly #options: PlayControlOptions
   readonly #capture: InputCapture
-  /** Shows and hides the bars while a free mouse or a finger plays: a captured mouse could not reach them anyway. */
+  /** Opens the menu while a free mouse or a finger plays, and the top bar is hidden. */
   readonly #grip: HTMLElement = el('button', {
     class: 'grip',
-    attributes: { type: 'button', title: 'Menu', 'aria-label': 'Show or hide the controls' },
-    onClick: () => (this.#hasBars ? this.play() : this.#showBars(true)),
+    attributes: { type: 'button', title: 'Menu', 'aria-label': 'Menu' },
+    onClick: () => this.#options.onMenu(),
   })
   readonly #fingers: MediaQueryList = matchMedia('(pointer: coarse)')
-  #mouseMode: MouseMode = remembered(MOUSE_MODE_KEY) === 'free' ? 'free' : 'captured'
+  #mouseMode: MouseMode
   #mouseSpeed = Number(remembered(MOUSE_SPEED_KEY) ?? 1) || 1
   #requestedUntilMs = 0
   #hasPlayed = false
@@ -82,6 +88,7 @@ export class PlayControl {
 
   constructor(options: PlayControlOptions) {
     this.#options = options
+    this.#mouseMode = isConsole(options.visit?.system) || remembered(MOUSE_MODE_KEY) === 'free' ? 'free' : 'captured'
     this.sender = new InputSender({
       clock,
       send: (channel, bytes) => options.permission() === 'yes' && options.send(channel, bytes),
@@ -113,13 +120,13 @@ export class PlayControl {
       clock,
       touchMode: () => this.touchMode ?? 'direct',
       onShortcut: options.onShortcut,
+      onMenuKey: () => options.onMenu('toggle'),
       labels: this.labels,
       onGamepadKey: (code, pressed) => this.gamepads.takeKey(code, pressed),
       onPaste: options.onPaste,
       onCopy: options.onCopy,
     })
     options.page.append(this.#grip)
-    options.stage.addEventListener('pointerdown', () => this.#showBars(false))
     options.stage.addEventListener('click', () => {
       if (!this.#capture.engaged || !this.#holdsPointer()) this.play()
     })
@@ -146,7 +153,7 @@ export class PlayControl {
     return this.#capture.engaged
   }
 
-  /** Whether the game has the whole page, and bars only on demand: they would lie under the thumbs of who plays by pad. */
+  /** Whether the game has the whole page, without the bars: they would lie under the thumbs of who plays by pad. */
   get fillsScreen(): boolean {
     return this.engaged || (this.isTouchDevice && this.#options.permission() !== 'no')
   }
@@ -155,7 +162,7 @@ export class PlayControl {
   get released(): 'seat' | 'free' | undefined {
     const requested = performance.now() < this.#requestedUntilMs
     const { permission, hasKeys, visit } = this.#options
-    // Fingers have nothing to free, and on a shared screen the card would cover other people's game.
+    // Fingers have nothing to free, and on a shared screen the note would cover other people's game.
     if (this.isTouchDevice || visit?.mode === 'screen') return undefined
     if (this.engaged || requested || this.text.isOpen || permission() !== 'yes' || !hasKeys()) return undefined
     return this.#hasPlayed ? 'free' : 'seat'
@@ -174,7 +181,6 @@ export class PlayControl {
   /** A person wants to play: takes mouse and keyboard now, or as soon as the seat is given. Needs a gesture. */
   play(): void {
     this.#requestedUntilMs = performance.now() + PLAY_REQUEST_MS
-    this.#showBars(false)
     this.update()
   }
 
@@ -184,10 +190,8 @@ export class PlayControl {
     if (permission === 'no') this.#stop()
     if (permission === 'paused') this.sender.releaseAll()
     const { hasKeys } = this.#options
-    const isWanted =
-      performance.now() < this.#requestedUntilMs || (this.isTouchDevice && !this.engaged && !this.#hasBars)
     if (permission === 'yes' && !hasKeys()) this.#stop()
-    if (permission === 'yes' && hasKeys() && isWanted) this.#engage()
+    if (permission === 'yes' && hasKeys() && this.#wantsInput()) this.#engage()
     this.#grip.hidden = this.mouseMode === 'captured'
     this.gamepads.update()
     if (!this.canType) this.text.close()
@@ -197,7 +201,6 @@ export class PlayControl {
   /** Gives mouse and keyboard back to the page; the seat is kept. */
   releaseInput(): void {
     this.#requestedUntilMs = 0
-    this.#showBars(this.isTouchDevice)
     this.#capture.disengage()
     unlockPointer()
     this.#options.onChange()
@@ -256,15 +259,14 @@ export class PlayControl {
     }
     if (!this.canType) return
     // A finger can still point in the game meanwhile.
-    if (this.isTouchDevice) this.#showBars(false)
-    else this.releaseInput()
+    if (!this.isTouchDevice) this.releaseInput()
     this.text.open()
     this.#options.onChange()
   }
 
   toggleMouseMode(): void {
     this.#mouseMode = this.#mouseMode === 'captured' ? 'free' : 'captured'
-    remember(MOUSE_MODE_KEY, this.#mouseMode)
+    if (!isConsole(this.#options.visit?.system)) remember(MOUSE_MODE_KEY, this.#mouseMode)
     if (this.#capture.engaged) {
       this.#capture.disengage()
       unlockPointer()
@@ -297,26 +299,24 @@ export class PlayControl {
     this.play()
   }
 
+  #wantsInput(): boolean {
+    const isRequested = performance.now() < this.#requestedUntilMs
+    if (this.isTouchDevice) return isRequested || !this.engaged
+    // A console needs no pointer lock, and so no click, when its seat comes back.
+    return !this.text.isOpen && (isRequested || (!this.#hasPlayed && isConsole(this.#options.visit?.system)))
+  }
+
   #engage(): void {
     this.#requestedUntilMs = 0
     this.#hasPlayed = true
     this.#capture.engage()
-    this.#showBars(false)
     if (this.mouseMode === 'captured') void this.#lock()
-    else if (!this.isTouchDevice) this.#explain('The handle at the top shows the menu. Ctrl+Alt+Q stops playing.')
-  }
-
-  get #hasBars(): boolean {
-    return this.#options.page.dataset['bars'] === 'true'
-  }
-
-  #showBars(shown: boolean): void {
-    this.#options.page.dataset['bars'] = String(shown)
+    else if (!this.isTouchDevice) this.#explain('F10 or the handle at the top opens the menu.')
   }
 
   /** Tells once per visit how to get out. */
   #explain(text: string): void {
-    if (!this.#explained) this.#options.onNote(text)
+    if (!this.#explained && !isTv()) this.#options.onNote(text)
     this.#explained = true
   }
 
@@ -325,7 +325,7 @@ export class PlayControl {
     const locked = await lockPointer(stage)
     if (!locked) onNote('Click the picture once more to capture the mouse.')
     else if (!this.#capture.engaged) unlockPointer()
-    else this.#explain('Ctrl+Alt+Q frees your mouse, and Ctrl+Alt+C shows the controls.')
+    else this.#explain('F10 opens the menu, and Ctrl+Alt+Q frees your mouse.')
     onChange()
   }
 

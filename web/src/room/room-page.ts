@@ -3,7 +3,7 @@
 // `#render` derives the view from that state.
 
 import type { IceServer, RelayToViewer, ViewerMessage } from '@nestri/protocol'
-import { isSpectatorLink, nextGameStatus } from '@nestri/protocol/viewer'
+import { isSpectatorLink, isSwitchOff, nextGameStatus } from '@nestri/protocol/viewer'
 import type { Connection, GameStatus, Link, Refusal, SignalHandlers, SignalLink } from '@nestri/protocol/viewer'
 import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
@@ -13,15 +13,18 @@ import type { Permission } from './gamepad-control.ts'
 import { PlayControl } from './play-control.ts'
 import { Player } from './media/player.ts'
 import { FreezeDetector } from './media/freeze-detector.ts'
-import { RoomMenu } from './room-menu.ts'
+import { EmulatorLink } from './emulator-link.ts'
+import { measureConnection, PlayerReports } from './player-reports.ts'
+import { RoomSettings } from './room-settings.ts'
 import { type Screen, type ScreenAction, type ScreenInput, codecOf, screenOf } from './ui/screens.ts'
 import { noticeText } from './ui/refusals.ts'
 import { RoomView } from './room-view.ts'
 import { SeatKeeper } from './seat-keeper.ts'
 import { StatsCollector, type ViewerSample } from './stats/stats.ts'
+import { statsSourceOf } from './stats/source.ts'
 import { RoomFrame } from './ui/room-frame.ts'
 import { SoundControl } from './sound-control.ts'
-import type { Question, RoomDialog, Visit } from './visit.ts'
+import type { OpenMenu, Question, Visit } from './visit.ts'
 import { keepAwake } from './wake-lock.ts'
 
 /** The screen is drawn anew at least as often: countdowns and standstills come from the clock alone. */
@@ -29,54 +32,66 @@ const TICK_MS = 250
 
 /** One room in `root`. */
 export class RoomPage {
+  /** Called whenever the state may have changed. The menu sets it while it is open. */
+  onRender: (() => void) | undefined
+  onStart: (() => void) | undefined
+  readonly emulator: EmulatorLink = new EmulatorLink((message) => this.send(message))
+  readonly reports: PlayerReports = new PlayerReports({
+    send: (message) => this.send(message),
+    hasSeat: () => this.seats.offer.mine !== undefined,
+    measure: async () => await measureConnection(this.#media.inputConnection?.pc, this.#stats.history.at(-1)),
+    nowMs: () => performance.now(),
+    onChange: () => this.onRender?.(),
+  })
   /** A short link does not name it, but `welcome` does. */
-  #room: string
-  readonly #visit: Visit | undefined
+  room: string
+  readonly visit: Visit | undefined
   readonly #closed = new AbortController()
   readonly #frame = new RoomFrame(this.#closed.signal)
-  readonly #view: RoomView
-  readonly #seats: SeatKeeper
+  readonly view: RoomView
+  readonly seats: SeatKeeper
   #iceServers: readonly IceServer[] = []
   readonly #player: Player = new Player(this.#frame.stage, this.#closed.signal, {
     onFrame: (metadata, shownMs) => this.#onFrame(metadata, shownMs),
-    onSilenced: () => this.#sound.onRefused(),
+    onSilenced: () => this.sound.onRefused(),
   })
-  readonly #sound: SoundControl = new SoundControl({
+  readonly sound: SoundControl = new SoundControl({
     player: this.#player,
-    onNote: (text) => this.#view.toast.show(text),
+    onNote: (text) => this.view.toast.show(text),
     onChange: () => this.#render(),
   })
   readonly #freezes: FreezeDetector = new FreezeDetector()
   readonly #signal: SignalLink
   readonly #media: MediaPath = this.#makeMediaPath()
-  readonly #stats: StatsCollector = this.#makeStats()
-  readonly #menu: RoomMenu
-  readonly #control: PlayControl
+  readonly #stats: StatsCollector = new StatsCollector(
+    statsSourceOf(this.#media, this.#player, () => this.control.sender),
+    (sample) => this.#onSample(sample),
+  )
+  readonly settings: RoomSettings
+  readonly control: PlayControl
   #roomState: ScreenInput['roomState']
   #viewers: number | undefined
   #game: GameStatus | undefined
   #started = false
-  #hasLibraryDialog = false
   #isPaused = false
   #shown: Screen | undefined
 
-  constructor(root: HTMLElement, link: Link & { room: string }, visit?: Visit) {
-    this.#room = visit?.title ?? link.room
-    this.#visit = visit
+  constructor(root: HTMLElement, link: Link & { room: string }, onMenu: OpenMenu, visit?: Visit) {
+    this.room = visit?.title ?? link.room
+    this.visit = visit
     const { signal } = this.#closed
-    this.#seats = new SeatKeeper({
+    this.seats = new SeatKeeper({
       send: (message) => this.send(message),
-      onAsk: (seat) => this.#start(seat),
-      canRelease: visit?.mode === undefined,
+      onAsk: (seat) => this.start(seat),
       signal,
     })
-    this.#control = this.#makeControl()
-    this.#menu = this.#makeMenu()
-    this.#view = this.#makeView(root)
+    this.control = this.#makeControl(onMenu)
+    this.settings = this.#makeSettings()
+    this.view = this.#makeView(root, onMenu)
     const device = { inputOnly: this.#isGamepad, screenOnly: visit?.mode === 'screen' }
-    const takesSeat = (): boolean => !!visit || !this.#control.isTouchDevice
+    const takesSeat = (): boolean => !!visit || !this.control.isTouchDevice
     const handlers: SignalHandlers = {
-      person: () => ({ ...this.#menu.person, ...device, ...this.#media.forHello(), takesSeat: takesSeat() }),
+      person: () => ({ ...this.settings.person, ...device, ...this.#media.forHello(), takesSeat: takesSeat() }),
       onMessage: (message) => this.#onMessage(message),
       onConnection: (connection) => this.#onConnection(connection),
       onNotice: (refusal) => this.#onNotice(refusal),
@@ -97,18 +112,17 @@ export class RoomPage {
     this.#render()
   }
 
-  /** A dialog of the library takes the input, or gives it back. */
-  setPaused(hasDialog: boolean): void {
-    this.#hasLibraryDialog = hasDialog
-    const isPaused = hasDialog || this.#view.hasDialog
-    if (isPaused === this.#isPaused) return this.#render()
-    if (isPaused) this.#control.pause()
-    this.#isPaused = isPaused
-    this.#control.play()
+  /** Whether somebody has pressed Play on this page. */
+  get hasStarted(): boolean {
+    return this.#started
   }
 
-  open(dialog: RoomDialog): void {
-    this.#view.open(dialog)
+  /** A dialog takes the input, or gives it back. */
+  setPaused(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return this.#render()
+    if (isPaused) this.control.pause()
+    this.#isPaused = isPaused
+    this.control.play()
   }
 
   /** False while there is no connection to the relay. */
@@ -116,14 +130,9 @@ export class RoomPage {
     return this.#signal.send(message)
   }
 
-  /** Shows a sentence for a few seconds. */
-  notify(text: string): void {
-    this.#view.notice.show(text)
-  }
-
   /** Shows a question until the next call. */
   ask(question: Question | undefined): void {
-    this.#view.question = question
+    this.view.question = question
     this.#render()
   }
 
@@ -131,8 +140,8 @@ export class RoomPage {
   diagnostics(): DiagnosticsSource {
     return roomDiagnostics({
       screen: () => this.#shown,
-      seats: this.#seats,
-      control: this.#control,
+      seats: this.seats,
+      control: this.control,
       media: this.#media,
       stats: this.#stats,
       mayPlay: () => this.#permission() === 'yes',
@@ -140,16 +149,16 @@ export class RoomPage {
   }
 
   get #isGamepad(): boolean {
-    return this.#visit?.mode === 'gamepad'
+    return this.visit?.mode === 'gamepad'
   }
 
   #onMessage(message: RelayToViewer): void {
-    for (const part of [this.#menu, this.#player, this.#media, this.#visit]) part?.onMessage?.(message)
+    for (const part of [this.settings, this.#player, this.#media, this.emulator, this.reports]) part.onMessage(message)
     switch (message.type) {
       case 'welcome':
-        this.#room = this.#visit?.title ?? message.room
+        this.room = this.visit?.title ?? message.room
         this.#iceServers = iceServersOf(message)
-        this.#seats.welcome(message.viewer, message.role)
+        this.seats.welcome(message.viewer, message.role)
         break
       case 'room-state':
         this.#roomState = message
@@ -159,73 +168,75 @@ export class RoomPage {
       case 'rendition':
         break
       case 'seats':
-        this.#seats.update(message)
-        if (this.#isGamepad) this.#seats.take(this.#seats.free)
+        this.seats.update(message)
+        if (this.#isGamepad) this.seats.take(this.seats.free)
         break
       case 'room-stats':
         this.#viewers = message.players + message.spectators
         this.#game = nextGameStatus(this.#game, message.stats?.game, performance.now())
-        this.#view.resume = message.stats?.game?.resume
-        this.#seats.stats = message.stats ?? this.#seats.stats
+        this.view.resume = message.stats?.game?.resume
+        this.seats.stats = message.stats ?? this.seats.stats
         this.#stats.setRoom(message)
-        this.#control.gamepadNotice.update(message.stats, this.#seats.viewer)
-        if (message.stats !== null) this.#control.screen.setWanted(message.stats.followsPlayer === true)
+        this.control.gamepadNotice.update(message.stats, this.seats.viewer)
+        if (message.stats !== null) this.control.screen.setWanted(message.stats.followsPlayer === true)
         break
       default:
         return
     }
-    this.#control.update()
+    this.control.update()
   }
 
   #onConnection(connection: Connection): void {
-    if (connection.kind !== 'joined') this.#seats.forget()
+    if (connection.kind !== 'joined') this.seats.forget()
     if (connection.kind === 'refused' || connection.kind === 'finished') this.#end()
-    if (connection.kind === 'refused' && connection.refusal.code.startsWith('ERR_TOKEN')) this.#visit?.onPassRefused()
-    this.#control.update()
+    if (connection.kind === 'refused' && connection.refusal.code.startsWith('ERR_TOKEN')) this.visit?.onPassRefused()
+    this.control.update()
   }
 
   #onNotice(refusal: Refusal): void {
     if (refusal.code === 'ERR_CODEC') this.#media.undecodable(codecOf(refusal))
     else if (refusal.code === 'ERR_CONNECT_TIMEOUT') this.#media.fail(refusal.message)
-    else if (!this.#media.decoders.onNotice(refusal)) this.#view.toast.show(noticeText(refusal))
+    else if (!this.#media.decoders.onNotice(refusal) && this.#shown?.kind !== 'ended')
+      this.view.toast.show(noticeText(refusal))
   }
 
   #onAction(action: ScreenAction): void {
     const actions: Readonly<Record<ScreenAction, () => void>> = {
-      play: () => this.#start(),
+      play: () => this.start(),
       wake: () => {
         this.send({ type: 'wake' })
         // The same click lets the picture start with sound when it comes, and takes a seat.
-        this.#start()
+        this.start()
       },
       retry: () => this.#signal.dialNow(),
       restart: () => this.#media.restart('the viewer asked for it'),
       reload: () => location.reload(),
-      rooms: this.#visit?.onLeave ?? (() => location.assign('./')),
+      rooms: this.visit?.onLeave ?? (() => location.assign('./')),
     }
     actions[action]()
   }
 
   /** The click that starts everything: sound, a free seat or the one that is asked for, mouse and keyboard. */
-  #start(seat: number | undefined = this.#seats.free): void {
-    if (!this.#started || this.#player.paused) this.#sound.start(this.#started && this.#player.muted)
+  start(seat: number | undefined = this.seats.free): void {
+    if (!this.#started || this.#player.paused) this.sound.start(this.#started && this.#player.muted)
     this.#started = true
-    this.#seats.take(seat)
-    this.#control.play()
+    this.onStart?.()
+    this.seats.take(seat)
+    this.control.play()
   }
 
   #end(): void {
     this.#media.close()
     this.#player.clear()
     this.#freezes.reset()
-    this.#control.update()
+    this.control.update()
   }
 
   #permission(): Permission {
-    const { role, offer, isKnown } = this.#seats
+    const { role, offer, isKnown } = this.seats
     if (role !== 'player' || !this.#started || offer.mine === undefined) return 'no'
     const { kind } = this.#signal.connection
-    if (kind === 'refused' || kind === 'finished') return 'no'
+    if (kind === 'refused' || kind === 'finished' || isSwitchOff(this.#roomState?.outlook?.cause)) return 'no'
     const ready = kind === 'joined' && isKnown && this.#roomState?.state === 'live'
     return ready && !this.#isPaused ? 'yes' : 'paused'
   }
@@ -237,18 +248,18 @@ export class RoomPage {
     this.#player.show(video, audio, () => {
       this.#media.promote(connection)
       this.#stats.restart()
-      this.#visit?.onVideo?.()
+      this.visit?.onVideo?.()
       // Play was pressed in the library. Its cover has to go before the stage can take the focus.
-      if (this.#visit !== undefined && !this.#started) setTimeout(() => this.#start())
+      if (this.visit !== undefined && !this.#started) setTimeout(() => this.start())
       this.#render()
     })
   }
 
   #onInputChannels(isOpen: boolean): void {
-    this.#control.releaseHeld()
+    this.control.releaseHeld()
     if (!isOpen || !this.#isGamepad) return
-    this.#visit?.onVideo?.()
-    this.#start()
+    this.visit?.onVideo?.()
+    this.start()
   }
 
   #onFrame(metadata: VideoFrameCallbackMetadata, shownMs: number): void {
@@ -259,7 +270,7 @@ export class RoomPage {
   #onSample(sample: ViewerSample): void {
     // A hidden tab presents nothing, but its decoder tells that the stream lives. One that is held still is not seen either.
     if (!this.#player.paused) this.#freezes.decoded(sample.framesDecoded ?? 0, sample.atMs)
-    this.#view.overlay.update(this.#stats.history)
+    this.view.overlay.update(this.#stats.history)
   }
 
   #tick(): void {
@@ -276,15 +287,15 @@ export class RoomPage {
   #render(): void {
     if (this.#closed.signal.aborted) return
     const nowMs = performance.now()
-    const gamepad = { isOpen: this.#media.inputConnection !== undefined, hasSeat: this.#seats.offer.mine !== undefined }
+    const gamepad = { isOpen: this.#media.inputConnection !== undefined, hasSeat: this.seats.offer.mine !== undefined }
     const wasUndecodable = this.#shown?.kind === 'undecodable'
     this.#shown = screenOf({
       ...(this.#isGamepad && { gamepad }),
-      isInLibrary: this.#visit !== undefined,
-      room: this.#room,
+      isInLibrary: this.visit !== undefined,
+      room: this.room,
       connection: this.#signal.connection,
       roomState: this.#roomState,
-      role: this.#seats.role,
+      role: this.seats.role,
       media: this.#media.state,
       formatRefusal: this.#media.decoders.refusal,
       video: this.#freezes.state(nowMs),
@@ -296,43 +307,42 @@ export class RoomPage {
       firefox: navigator.userAgent.includes('Firefox/'),
       nowMs,
     })
-    if (this.#shown.kind === 'undecodable' && !wasUndecodable) this.#visit?.onUndecodable?.()
-    this.#view.show(this.#shown, {
-      room: this.#room,
+    if (this.#shown.kind === 'undecodable' && !wasUndecodable) this.visit?.onUndecodable?.()
+    this.view.show(this.#shown, {
+      room: this.room,
       live: this.#roomState?.state === 'live' && this.#signal.connection.kind === 'joined',
       viewers: this.#viewers,
-      muted: this.#player.muted,
       plays: this.#permission() !== 'no',
     })
+    this.settings.update()
+    this.onRender?.()
   }
 
-  #makeView(root: HTMLElement): RoomView {
+  #makeView(root: HTMLElement, onMenu: OpenMenu): RoomView {
     return new RoomView(root, {
-      visit: this.#visit,
+      visit: this.visit,
       frame: this.#frame,
-      control: this.#control,
-      seats: this.#seats,
-      menu: this.#menu,
-      sound: this.#sound,
+      control: this.control,
+      seats: this.seats,
+      settings: this.settings,
       stats: this.#stats,
       onAction: (action) => this.#onAction(action),
-      onDialog: () => this.setPaused(this.#hasLibraryDialog),
+      onMenu,
       onChange: () => this.#render(),
     })
   }
 
-  #makeMenu(): RoomMenu {
-    return new RoomMenu({
+  #makeSettings(): RoomSettings {
+    return new RoomSettings({
       signal: this.#closed.signal,
-      hasLinks: this.#visit === undefined,
-      room: () => this.#room,
-      control: () => this.#control,
-      role: () => this.#seats.role,
-      plays: () => ({ seated: this.#permission() === 'yes', keys: this.#seats.offer.hasKeys }),
-      isFirst: () => this.#seats.offer.mine === 0,
+      hasLinks: this.visit === undefined,
+      room: () => this.room,
+      control: this.control,
+      seats: this.seats,
+      plays: () => this.#permission() !== 'no',
       video: () => this.#player.element,
       send: (message) => this.send(message),
-      onNote: (text) => this.#view.toast.show(text),
+      onNote: (text) => this.view.toast.show(text),
       onProfileChange: () => this.#signal.resendHello(),
       onChange: () => this.#render(),
     })
@@ -340,7 +350,7 @@ export class RoomPage {
 
   #makeMediaPath(): MediaPath {
     return new MediaPath({
-      player: () => this.#seats.role === 'player',
+      player: () => this.seats.role === 'player',
       iceServers: () => this.#iceServers,
       send: (message) => this.send(message),
       handlers: {
@@ -348,52 +358,38 @@ export class RoomPage {
         onState: () => this.#render(),
         onEcho: (echo, atMs) => this.#stats.addEcho(echo, atMs),
         onRumble: (rumble) => {
-          if (rumble.viewer === this.#seats.viewer) this.#control.gamepads.all.rumble(rumble)
+          if (rumble.viewer === this.seats.viewer) this.control.gamepads.all.rumble(rumble)
         },
-        onCopied: (text) => this.#menu.clipboard.copied(text),
+        onCopied: (text) => this.settings.clipboard.copied(text),
         onInputChannels: (isOpen) => this.#onInputChannels(isOpen),
       },
     })
   }
 
-  #makeStats(): StatsCollector {
-    return new StatsCollector(
-      {
-        connection: () => {
-          const pc = this.#media.connection?.pc
-          const track = this.#player.track
-          return pc === undefined || track === undefined ? undefined : { pc, track }
-        },
-        rendition: () => this.#player.rendition,
-        backlogBytes: () => this.#media.inputConnection?.backlogBytes ?? 0,
-        sender: () => this.#control.sender,
-      },
-      (sample) => this.#onSample(sample),
-    )
-  }
-
-  #makeControl(): PlayControl {
+  #makeControl(onMenu: OpenMenu): PlayControl {
     return new PlayControl({
       signal: this.#closed.signal,
       stage: this.#frame.stage,
       page: this.#frame.page,
       video: () => this.#player.element,
       permission: () => this.#permission(),
-      visit: this.#visit,
-      hasKeys: () => this.#seats.offer.hasKeys && !this.#isGamepad,
-      player: () => this.#seats.roster.own[0],
+      visit: this.visit,
+      hasKeys: () => this.seats.offer.hasKeys && !this.#isGamepad,
+      player: () => this.seats.roster.own[0],
       send: (channel, bytes) => this.#media.inputConnection?.send(channel, bytes) ?? false,
       onSent: (seq, atMs, event) => {
         this.#stats.join.addInput(seq, atMs)
-        this.#sound.onInput()
-        this.#visit?.onInput?.(event)
+        this.sound.onInput()
+        this.reports.onInput(event)
+        this.visit?.onInput?.(event)
       },
-      onShortcut: (letter) => this.#view.runShortcut(letter),
-      onPaste: (press) => this.#menu.clipboard.paste(press),
-      onCopy: () => this.#menu.clipboard.expect(),
-      onJoin: () => this.#start(),
+      onMenu,
+      onShortcut: (letter) => this.view.runShortcut(letter),
+      onPaste: (press) => this.settings.clipboard.paste(press),
+      onCopy: () => this.settings.clipboard.expect(),
+      onJoin: () => this.start(),
       onChange: () => this.#render(),
-      onNote: (text) => this.#view.toast.show(text),
+      onNote: (text) => this.view.toast.show(text),
     })
   }
 }

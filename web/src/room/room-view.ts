@@ -1,34 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts the room page's bars, panels, messages and dialogs together, and draws them from its state. All messages share
+// Puts the room page's bars, panels and messages together, and draws them from its state. All messages share
 // one column and the panels take turns, so that nothing covers anything but the video.
 
 import type { GameResume } from '@nestri/protocol'
 import { resumeText } from '@nestri/protocol/viewer'
-import { button, el, renderer } from '../shared/dom.ts'
+import { isTv } from '../shared/browser-needs.ts'
+import { button, el, renderer, setText } from '../shared/dom.ts'
 import { icon } from '../shared/icons.ts'
-import { hasKeyboardLock } from './input/pointer.ts'
 import { runShortcut } from './input/shortcuts.ts'
-import { gamepadOf } from './input/system-gamepads.ts'
+import { gamepadOf, isConsole } from './input/system-gamepads.ts'
 import type { PlayControl } from './play-control.ts'
-import type { RoomMenu } from './room-menu.ts'
+import type { RoomSettings } from './room-settings.ts'
 import type { SeatKeeper } from './seat-keeper.ts'
-import type { SoundControl } from './sound-control.ts'
 import { StatsOverlay } from './stats/overlay.ts'
 import type { StatsCollector } from './stats/stats.ts'
-import { ControlsView } from './ui/controls-view.ts'
+import type { ControlsInput } from './ui/controls.ts'
+import { KeyHint } from './ui/key-hint.ts'
 import { playersText } from './ui/players.ts'
-import { PlayersView } from './ui/players-view.ts'
 import type { FrameState, RoomFrame } from './ui/room-frame.ts'
 import { ScreenView } from './ui/screen-view.ts'
 import type { Screen, ScreenAction } from './ui/screens.ts'
 import { Toast } from './ui/toast.ts'
-import { Toolbar, type ToolbarState } from './ui/toolbar.ts'
-import type { Question, RoomDialog, Visit } from './visit.ts'
+import { TopBar, type TopBarState } from './ui/top-bar.ts'
+import type { OpenMenu, Question, Visit } from './visit.ts'
 
-/** The button that closed a dialog should be up before the game reads the gamepad again. */
-const RESUME_MS = 200
 /** Long enough to read while the game begins. */
 const RESUME_NOTE_MS = 15_000
+const WAITS = "You wait for a free player: others' gamepads are all players of this game."
 const SHOWN_MESSAGES = '.ask:not([hidden]), .notes > :not(:empty)'
 
 export interface RoomViewOptions {
@@ -36,16 +34,14 @@ export interface RoomViewOptions {
   frame: RoomFrame
   control: PlayControl
   seats: SeatKeeper
-  menu: RoomMenu
-  sound: SoundControl
+  settings: RoomSettings
   stats: StatsCollector
   onAction: (action: ScreenAction) => void
-  /** A dialog has opened or closed. */
-  onDialog: () => void
+  onMenu: OpenMenu
   onChange: () => void
 }
 
-type RoomViewState = Pick<ToolbarState, 'room' | 'live' | 'viewers' | 'muted' | 'plays'>
+type RoomViewState = Pick<TopBarState, 'room' | 'live' | 'viewers'> & { plays: boolean }
 
 export class RoomView {
   readonly toast: Toast = new Toast()
@@ -57,9 +53,14 @@ export class RoomView {
   resume: GameResume | undefined
   readonly #options: RoomViewOptions
   readonly #screen: ScreenView
-  readonly #toolbar: Toolbar
-  readonly #controls: ControlsView
-  readonly #players: PlayersView
+  readonly #top: TopBar
+  readonly #keys = new KeyHint()
+  readonly #waits: HTMLElement = el('p', { class: 'note', attributes: { role: 'status' } })
+  /** Outside full screen, the browser keeps Esc and frees the mouse. */
+  readonly #escape: HTMLElement = button('Send Esc', () => this.#options.control.sendEscape(), {
+    class: 'button small',
+  })
+  readonly #released: HTMLElement = el('div', { class: 'ask' }, 'Click the game to play.', this.#escape)
   readonly #playerNote = new Toast()
   readonly #resumeNote = new Toast()
   readonly #bar: HTMLElement = el('footer', { class: 'bar' })
@@ -72,113 +73,95 @@ export class RoomView {
 
   constructor(root: HTMLElement, options: RoomViewOptions) {
     this.#options = options
-    const { visit, control, seats, onAction, onDialog } = options
+    const { visit, onAction, onMenu } = options
     this.#screen = new ScreenView(onAction)
     this.#screen.leaveLabel = visit && 'Library'
-    this.#controls = new ControlsView((isOn) => {
-      control.gamepads.useKeyboard(isOn)
-      control.update()
-    })
-    this.#players = new PlayersView(
-      () => this.open('players'),
-      (seat, player) => seats.swap(seat, player),
-    )
-    for (const { dialog } of [this.#controls, this.#players])
-      dialog.addEventListener('close', () => setTimeout(onDialog, control.gamepads.hasPhysical ? RESUME_MS : 0))
-    this.#toolbar = this.#makeToolbar()
+    this.#top = new TopBar(visit !== undefined, onMenu)
     this.#mount(root)
   }
 
-  get hasDialog(): boolean {
-    return this.#controls.dialog.open || this.#players.dialog.open
-  }
-
-  open(name: RoomDialog): void {
-    const { dialog } = name === 'controls' ? this.#controls : this.#players
-    if (!dialog.open) dialog.showModal()
-    this.#options.onDialog()
+  /** What decides which key does what. */
+  get controls(): ControlsInput {
+    const { visit, control, seats } = this.#options
+    return {
+      system: visit?.system,
+      keyboard: control.gamepads.keyboardUse,
+      keys: control.gamepads.keys,
+      hasKeys: seats.offer.hasKeys,
+      isTouchDevice: control.isTouchDevice,
+      isTv: isTv(),
+      hasGamepad: control.gamepads.hasPhysical,
+      labelOf: (code) => control.labels.labelOf(code),
+    }
   }
 
   /** False if Ctrl+Alt and this letter is not a shortcut of the page. */
   runShortcut(letter: string): boolean {
-    const { control } = this.#options
+    const { control, onMenu } = this.#options
     return runShortcut(letter, {
-      toggleStats: () => this.#toggle('stats'),
+      toggleStats: () => this.toggle('stats'),
       toggleMouseMode: () => control.toggleMouseMode(),
       releaseInput: () => control.releaseInput(),
       toggleFullscreen: () => void control.toggleFullscreen(),
-      toggleText: () => this.#toggle('text'),
-      showControls: () => this.open('controls'),
+      toggleText: () => this.toggle('text'),
+      showControls: () => onMenu('controls'),
     })
   }
 
   /** Opens a panel in place of the others, or closes it. On a desktop, the statistics stay. */
-  #toggle(panel: 'text' | 'menu' | 'stats' | 'none'): void {
-    const { control, menu, stats, onChange } = this.#options
+  toggle(panel: 'text' | 'stats' | 'none'): void {
+    const { control, stats, onChange } = this.#options
     if (panel === 'stats' || (this.overlay.visible && control.isTouchDevice)) this.overlay.toggle(stats.history)
     if (panel === 'text' || control.text.isOpen) control.toggleText()
-    if (panel === 'menu' || menu.isOpen) menu.toggle()
     control.gamepads.touch.setArranging(false)
     onChange()
   }
 
   show(screen: Screen, state: RoomViewState): void {
-    const { visit, frame, control, seats, menu, sound } = this.#options
-    const { gamepads, isTouchDevice } = control
+    const { visit, frame, control } = this.#options
     const released = screen.kind === 'playing' ? control.released : undefined
+    const isPlaying = state.plays && screen.cover === 'none'
     this.#screen.show(screen)
-    menu.show()
-    this.#showPlayers(state.plays)
-    this.#showControls(state.plays && screen.cover === 'none' && released === undefined)
-    if (state.plays && screen.cover === 'none') this.#showResume()
+    this.#showPlayers(state)
+    this.#keys.show(this.controls, isPlaying && released === undefined && visit?.mode !== 'screen')
+    if (isPlaying) this.#showResume()
     this.#showQuestion([this.question, this.#answerHint()])
-    this.#players.large.hidden = screen.cover !== 'none' || frame.page.querySelector(SHOWN_MESSAGES) !== null
-    frame.show({
-      state: screen.kind,
-      cover: screen.cover,
+    this.#released.hidden = released === undefined
+    this.#escape.hidden = released !== 'free' || control.mouseMode !== 'captured'
+    this.#top.large.hidden = screen.cover !== 'none' || frame.page.querySelector(SHOWN_MESSAGES) !== null
+    frame.show({ state: screen.kind, cover: screen.cover, ...this.#frameState() })
+  }
+
+  #frameState(): Omit<FrameState, 'state' | 'cover'> {
+    const { visit, control, seats } = this.#options
+    return {
       engaged: control.fillsScreen,
       role: seats.role ?? '',
       mode: visit?.mode ?? '',
-      touch: isTouchDevice,
+      touch: control.isTouchDevice,
       panel: this.#panel(),
       sticks: gamepadOf(visit?.system).sticks > 0,
-    })
-    this.#toolbar.show({
-      ...state,
-      released,
-      isTouchDevice,
-      hasMedia: visit?.mode !== 'gamepad',
-      volume: sound.volume,
-      mouseMode: seats.role === 'player' ? control.mouseMode : undefined,
-      mouseSpeed: control.mouseSpeed,
-      touchGamepad: gamepads.wantsTouch,
-      text: control.canType ? control.text.isOpen : undefined,
-      stats: this.overlay.visible,
-      menu: menu.isOpen,
-      fullscreen: control.fullscreen,
-      keyboardLock: hasKeyboardLock(),
-    })
+      console: isConsole(visit?.system),
+    }
   }
 
   #panel(): FrameState['panel'] {
-    const { control, menu } = this.#options
+    const { control } = this.#options
     if (control.text.isOpen) return 'text'
-    if (menu.isOpen) return 'menu'
     if (this.overlay.visible) return 'stats'
     return control.gamepads.touch.element.hidden ? 'none' : 'pad'
   }
 
-  #showPlayers(plays: boolean): void {
+  #showPlayers(state: RoomViewState): void {
     const { seats, control, visit } = this.#options
-    const { roster, offer, bar } = seats
+    const { roster, offer } = seats
     const hasSeat = offer.mine !== undefined
     seats.show()
-    this.#players.show(roster, hasSeat, visit?.mode === 'screen')
-    // A phone's bar has no room for a player's seat buttons.
-    const parent = hasSeat && control.isTouchDevice ? this.#players.dialog : this.#bar
-    if (bar.element.parentElement !== parent) parent.append(bar.element)
+    this.#top.show({ ...state, hasSeat, roster, mode: visit?.mode })
+    this.#bar.hidden = visit?.mode === 'gamepad' || (hasSeat && control.isTouchDevice)
+    setText(this.#waits, roster.waits ? WAITS : '')
     const text = playersText(roster.own)
-    if (!plays || roster.own.length === 0 || text === this.#announced || visit?.mode === 'gamepad') return
+    if (!state.plays || roster.own.length === 0 || text === this.#announced || visit?.mode === 'gamepad') return
     this.#announced = text
     this.#playerNote.show(`You are ${text.toLowerCase()}.`)
   }
@@ -189,25 +172,11 @@ export class RoomView {
     this.#resumeNote.show(resumeText(this.resume), RESUME_NOTE_MS)
   }
 
-  #showControls(isPlaying: boolean): void {
-    const { visit, control, seats } = this.#options
-    const input = {
-      system: visit?.system,
-      keyboard: control.gamepads.keyboardUse,
-      hasKeys: seats.offer.hasKeys,
-      isTouchDevice: control.isTouchDevice,
-      hasGamepad: control.gamepads.hasPhysical,
-      isInLibrary: visit !== undefined,
-      labelOf: (code: string) => control.labels.labelOf(code),
-    }
-    this.#controls.show(input, isPlaying && visit?.mode !== 'screen')
-  }
-
   #answerHint(): string {
     const { isTouchDevice, mouseMode, gamepads } = this.#options.control
     if (isTouchDevice) return ''
-    const byMouse = mouseMode === 'captured' ? 'Ctrl+Alt+Q frees the mouse. ' : ''
-    return byMouse + (gamepads.hasPhysical ? 'On a gamepad, press both shoulders, Back and Start.' : '')
+    const byKey = mouseMode === 'captured' ? 'F10 opens the menu, where you can answer. ' : ''
+    return byKey + (gamepads.hasPhysical ? 'On a gamepad, press both shoulders, Back and Start.' : '')
   }
 
   #drawQuestion({ title, text, answers }: Question, hint: string): HTMLElement {
@@ -226,73 +195,40 @@ export class RoomView {
   }
 
   #mount(root: HTMLElement): void {
-    const { frame, control, seats, menu, visit } = this.#options
-    frame.stage.append(visit?.mode === 'gamepad' ? this.#players.large : this.#screen.play)
-    frame.stage.addEventListener('pointerdown', () => {
-      if (menu.isOpen) menu.toggle()
-    })
-    this.#bar.append(this.#toolbar.controls)
+    const { frame, control, seats, settings, visit } = this.#options
+    frame.stage.append(visit?.mode === 'gamepad' ? this.#top.large : this.#screen.play)
+    this.#bar.append(seats.bar.element)
     const messages = el(
       'div',
       { class: 'messages' },
       this.#asked,
       seats.bar.requests,
-      menu.clipboard.question,
+      settings.clipboard.question,
       control.gamepads.touch.editor,
-      this.#toolbar.card,
+      this.#released,
       this.#screen.element,
       el(
         'div',
         { class: 'notes' },
         this.notice.element,
         this.#resumeNote.element,
+        this.#waits,
         this.#playerNote.element,
         this.toast.element,
-        this.#controls.hint,
+        this.#keys.element,
       ),
     )
     frame.page.append(
-      this.#toolbar.top,
+      this.#top.element,
       frame.stage,
       messages,
       control.gamepads.touch.element,
       control.text.element,
       this.overlay.element,
-      menu.element,
       el('p', { class: 'rotate' }, icon('rotate'), 'Turn the screen for a larger picture.'),
       this.#bar,
-      this.#controls.dialog,
-      this.#players.dialog,
       this.#screen.live,
     )
     root.replaceChildren(frame.page)
-  }
-
-  #makeToolbar(): Toolbar {
-    const { visit, sound, control } = this.#options
-    return new Toolbar(this.#players.ownButton, {
-      onSession: visit?.onMenu,
-      onMute: () => sound.toggle(),
-      onVolume: (volume) => sound.setVolume(volume),
-      onMouseMode: () => control.toggleMouseMode(),
-      onMouseSpeed: (speed) => (control.mouseSpeed = speed),
-      onText: () => this.#toggle('text'),
-      onTouchGamepad: () => {
-        if (visit?.mode === 'gamepad') {
-          control.gamepads.touch.setArranging(true)
-          return control.play()
-        }
-        const isBehindPanel = control.gamepads.wantsTouch === true && this.#panel() !== 'pad'
-        this.#toggle('none')
-        if (!isBehindPanel) control.gamepads.toggleTouch()
-        control.play()
-      },
-      onControls: () => this.open('controls'),
-      onStats: () => this.#toggle('stats'),
-      onFullscreen: () => void control.toggleFullscreen(),
-      onMenu: () => this.#toggle('menu'),
-      onResume: () => control.play(),
-      onSendEscape: () => control.sendEscape(),
-    })
   }
 }

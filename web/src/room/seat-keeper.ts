@@ -2,7 +2,14 @@
 // Tracks the room's seats and sends this page's seat requests.
 
 import type { RelayToViewer, Role, StreamStats, ViewerMessage } from '@nestri/protocol'
-import { type SeatOffer, seatOffer, type SeatView } from '@nestri/protocol/viewer'
+import {
+  type Borrower,
+  type SeatOffer,
+  seatOffer,
+  type SeatRequest,
+  type SeatView,
+  viewerName,
+} from '@nestri/protocol/viewer'
 import { type Roster, rosterOf } from './ui/players.ts'
 import { SeatBar } from './ui/seat-bar.ts'
 
@@ -11,13 +18,14 @@ export interface SeatKeeperOptions {
   /** The person wants to play, in this seat. */
   onAsk: (seat: number) => void
   signal: AbortSignal
-  canRelease: boolean
 }
 
 export class SeatKeeper {
   readonly bar: SeatBar
   /** The runner's last stats, which say what player each gamepad is. */
   stats: StreamStats | null = null
+  /** Players without a seat, the next first. */
+  waiting: readonly { viewer: string; name: string }[] = []
   readonly #options: SeatKeeperOptions
   #view: SeatView = { viewer: undefined, role: undefined, seats: [], asks: [] }
   /** Seats are known only since the last welcome; until then the old ones may be wrong. */
@@ -26,14 +34,9 @@ export class SeatKeeper {
 
   constructor(options: SeatKeeperOptions) {
     this.#options = options
-    const { send, onAsk, signal } = options
+    const { onAsk, signal } = options
     document.addEventListener('visibilitychange', () => this.#reportAway(), { signal })
-    this.bar = new SeatBar({
-      onAsk,
-      onGrant: ({ seat, viewer }, lent) => send({ type: 'seat-grant', seat, to: viewer, ...(lent && { lent }) }),
-      onRelease: options.canRelease ? (seat) => send({ type: 'seat-release', seat }) : undefined,
-      onLend: ({ seat, lent }) => send({ type: 'seat-lend', seat, lent: !lent }),
-    })
+    this.bar = new SeatBar({ onAsk, onGrant: (request, lent) => this.grant(request, lent) })
   }
 
   get viewer(): string | undefined {
@@ -65,8 +68,9 @@ export class SeatKeeper {
     this.#view = { ...this.#view, viewer, role }
   }
 
-  update({ seats, asks, canBeAway = false }: Extract<RelayToViewer, { type: 'seats' }>): void {
+  update({ seats, asks, canBeAway = false, waiting = [] }: Extract<RelayToViewer, { type: 'seats' }>): void {
     this.#view = { ...this.#view, seats, asks }
+    this.waiting = waiting.map(({ viewer, name }) => ({ viewer, name: name ?? viewerName(viewer) }))
     this.#isKnown = true
     this.#canBeAway = canBeAway
     this.#reportAway()
@@ -80,6 +84,20 @@ export class SeatKeeper {
   take(seat: number | undefined): void {
     if (this.role !== 'player' || seat === undefined || this.offer.mine !== undefined) return
     this.#options.send({ type: 'seat-ask', seat })
+  }
+
+  /** Hands our seat to somebody who has asked or waits. */
+  grant({ seat, viewer }: Pick<SeatRequest, 'seat' | 'viewer'>, lent: boolean): void {
+    this.#options.send({ type: 'seat-grant', seat, to: viewer, ...(lent && { lent }) })
+  }
+
+  release(seat: number): void {
+    this.#options.send({ type: 'seat-release', seat })
+  }
+
+  /** Lends keyboard and mouse, or takes them back. */
+  toggleLoan({ seat, lent }: Borrower): void {
+    this.#options.send({ type: 'seat-lend', seat, lent: !lent })
   }
 
   swap(seat: number, player: number): void {

@@ -3,7 +3,7 @@
 
 import type { Player } from './media/player.ts'
 
-const SOUND_OFF = 'The browser keeps the sound off. Press a key or use the sound button.'
+const SOUND_OFF = 'The browser keeps the sound off. Press a key, or switch it on in the menu.'
 
 export interface SoundControlOptions {
   player: Player
@@ -18,6 +18,10 @@ export class SoundControl {
 
   constructor(options: SoundControlOptions) {
     this.#options = options
+  }
+
+  get isMuted(): boolean {
+    return this.#options.player.muted
   }
 
   start(muted = false): void {

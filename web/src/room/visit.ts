@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the library tells a room page that it shows inside its own document.
 
-import type { InputEvent, RelayToViewer } from '@nestri/protocol'
+import type { InputEvent } from '@nestri/protocol'
 
 export interface Visit {
   /** In place of the room's name. */
@@ -10,6 +10,8 @@ export interface Visit {
   mode?: 'gamepad' | 'screen' | undefined
   /** A ROM's system as the library names it, such as `NES`. Unset for other games. */
   system?: string | undefined
+  /** Of the game. */
+  description?: string | undefined
   /** Closes the page. */
   signal: AbortSignal
   /** The first frame is shown or, in the mode `gamepad`, input can be sent. */
@@ -17,15 +19,14 @@ export interface Visit {
   /** The page begins to say that this browser cannot decode the room's video. */
   onUndecodable?: () => void
   onInput?: (event: InputEvent) => void
-  onMessage?: (message: RelayToViewer) => void
-  onMenu: () => void
   onLeave: () => void
   /** The relay accepts neither the pass nor the resume token. */
   onPassRefused: () => void
 }
 
-/** The page's own dialogs: which key is which button, and who is which player. */
-export type RoomDialog = 'controls' | 'players'
+export type MenuPane = 'states' | 'players' | 'controls' | 'settings' | 'quit'
+/** Opens the game's menu, by default at its first level. `toggle` closes it if it is open. */
+export type OpenMenu = (at?: MenuPane | 'toggle') => void
 
 /** A question that waits beside the game. Its first answer is highlighted. */
 export interface Question {

@@ -11,3 +11,8 @@ export function browserProblem(): string | undefined {
     return `This browser is too old to tell when a video frame is shown, which games need. ${REMEDY}`
   return undefined
 }
+
+/** Whether the browser says that it runs on a TV. */
+export function isTv(): boolean {
+  return /\bTV\b|SmartTV|GoogleTV|Tizen|Web0S|VIDAA|BRAVIA|\bAFT[A-Z]/i.test(navigator.userAgent)
+}

@@ -18,3 +18,8 @@ export function commaList(text: string): string[] {
 export function counted(count: number, thing: string): string {
   return `${count} ${thing}${count === 1 ? '' : 's'}`
 }
+
+/** How many can play a game with this many seats. */
+export function playersText(seats: number): string {
+  return seats === 1 ? '1 player' : `1–${seats} players`
+}

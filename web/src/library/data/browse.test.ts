@@ -34,3 +34,20 @@ test('a title is under the letter after its article', () => {
   for (const title of ['The Legend of Moss', 'Legend of Moss, The', 'A Lost Key', '"Łódź"'])
     assert.equal(letterOf({ id: 'a', title, seats: 1, home: 'person' }), 'L', title)
 })
+
+test('a search finds a system by its short name, and not another system whose short name contains it', () => {
+  const titles = [
+    ['Ridge', 'PlayStation'],
+    ['Moss', 'PlayStation'],
+    ['Ridge', 'Arcade'],
+  ]
+  const games = titles.map(([title = '', system = ''], id) => ({
+    id: String(id),
+    title,
+    system,
+    seats: 1,
+    home: 'person' as const,
+  }))
+  const found = (search: string) => filterGames(games, { ...NO_FILTERS, search }, []).map(({ id }) => id)
+  assert.deepEqual([found('ps1'), found('ridge PS1')], [['0', '1'], ['0']])
+})

@@ -8,9 +8,11 @@ export function nameOf({ name, guestName }: VisitorView): string {
   return name ?? guestName ?? 'Guest link'
 }
 
-/** Those who can follow into another game: phones, and friends who play along. */
-export function groupOf({ visitors }: SessionView): VisitorView[] {
-  return visitors.filter(({ role, name, phone }) => role === 'player' && (name ?? phone) !== undefined)
+/** Those who can follow into another game: phones, and the friends and guests who play along. */
+export function groupOf({ visitors }: SessionView, excluded: readonly VisitorView[] = []): VisitorView[] {
+  return [...visitors, ...excluded].filter(
+    ({ role, name, phone, isGuest }) => role === 'player' && (name ?? phone ?? isGuest) !== undefined,
+  )
 }
 
 export function phonesOf({ visitors }: SessionView): VisitorView[] {

@@ -59,6 +59,6 @@ export function fragment(kind: Fragment['kind']): string | undefined {
 }
 
 /** A link for another device. */
-export function linkTo(name: 'invite' | 'guest' | 'code' | 'test', value: string): string {
+export function linkTo(name: 'invite' | 'guest' | 'code' | 'test' | 'party', value: string): string {
   return `${linkBase(location.href, store.state?.url)}/#${name}=${value}`
 }

@@ -2,7 +2,7 @@
 // The host's page: its tabs, who plays, and the audit log.
 
 import { graphicsNote, graphicsText, stepText } from '@nestri/protocol/library'
-import type { AuditEntry, HostView } from '@nestri/protocol/library'
+import type { HostView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { act } from '../data/portal.ts'
 import { store } from '../data/store.ts'
@@ -15,6 +15,7 @@ import { FetchCovers } from './fetch-covers.tsx'
 import { FoundGames } from './found-games.tsx'
 import { Limits } from './limits.tsx'
 import { Maintenance } from './maintenance.tsx'
+import { Log } from './log.tsx'
 import { InviteButton, People } from './people.tsx'
 import { Sandboxes } from './sandbox.tsx'
 import { Testers } from './testers.tsx'
@@ -24,7 +25,7 @@ const TABS = {
   people: 'People',
   testers: 'Testers',
   games: 'Games',
-  homes: 'Homes',
+  homes: 'Saved games',
   sandbox: 'Sandbox',
   limits: 'Limits',
   log: 'Log',
@@ -165,39 +166,5 @@ function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
         </Row>
       ))}
     </ul>
-  )
-}
-
-function Log({ entries }: { entries: AuditEntry[] }): VNode {
-  const names = new Map(store.people?.map(({ handle, name }) => [handle, name]))
-  return (
-    <Section title="Latest events">
-      <div class="table" role="region" aria-label="Audit log" tabIndex={0}>
-        <table>
-          <thead>
-            <tr>
-              {['Time', 'Who', 'Action', 'Target', 'Address', 'Result'].map((text) => (
-                <th key={text} scope="col">
-                  {text}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {entries.map(({ atUnixMs, actor, action, target, address, result }, i) => (
-              <tr key={i}>
-                <td>{new Date(atUnixMs).toLocaleString([], { dateStyle: 'short', timeStyle: 'medium' })}</td>
-                <td>
-                  <bdi>{names.get(actor)}</bdi> <small>{actor}</small>
-                </td>
-                {[action, target, address, result].map((text, column) => (
-                  <td key={column}>{text}</td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
-    </Section>
   )
 }

@@ -42,8 +42,8 @@ export function VideoRulesForm({ stored, hasFoundGames }: { stored: VideoRules; 
         </div>
         <p>
           With a GPU, new sessions follow the player's screen up to the limit.
-          {hasFoundGames && ' A default other than 720p or 60 fps replaces the size or rate of the screen.'} A game
-          whose file lacks video.matchDevice keeps its own quality.
+          {hasFoundGames && ' A default other than 720p or 60 fps replaces the size or rate of the screen.'} Some games
+          have a fixed quality.
         </p>
         <Button kind="primary">Save quality</Button>
       </Form>

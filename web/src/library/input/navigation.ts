@@ -31,6 +31,20 @@ export const MENU_EVENT = 'nestri-menu'
 /** From an arrow until somebody types or points. Meanwhile, OK in a field asks for keys on the screen. */
 let isByArrows = false
 
+/** While set, gamepads do not navigate. */
+let areGamepadsHeld = false
+
+/** Keeps gamepads from navigating until the result is called. What is pressed by then has to be released first. */
+export function holdGamepads(): () => void {
+  areGamepadsHeld = true
+  return () => void setTimeout(() => (areGamepadsHeld = false), REPEAT_MS.first)
+}
+
+/** Whether the focus is moved by a remote, a gamepad or arrow keys, and not by a pointer. */
+export function isNavigatingByArrows(): boolean {
+  return isByArrows
+}
+
 /** `onLeave` gets a Back key that no dialog or screen has a use for. Call it before a game listens for keys. */
 export function startNavigation(onLeave: () => void): void {
   let backKeyMs = -Infinity
@@ -64,20 +78,20 @@ function pollGamepads(onLeave: () => void): void {
     const [before, nowMs] = [due, performance.now()]
     due = new Map(heldActions().map((action) => [action, before.get(action) ?? 0]))
     for (const [action, atMs] of due) {
-      if (nowMs < atMs) continue
+      if (areGamepadsHeld) due.set(action, Infinity)
+      if (areGamepadsHeld || nowMs < atMs) continue
       due.set(action, SINGLE.includes(action) ? Infinity : nowMs + REPEAT_MS[atMs === 0 ? 'first' : 'next'])
       // Browsers draw no focus ring after a script's focus() unless a key was used last.
       document.documentElement.dataset['gamepad'] = ''
       if (document.hasFocus()) run(action, onLeave)
     }
-    setTimeout(poll, physicalGamepads().some(Boolean) ? POLL_MS : REPEAT_MS.next)
+    setTimeout(poll, physicalGamepads().length > 0 ? POLL_MS : REPEAT_MS.next)
   }
   poll()
 }
 
 function heldActions(): KeyAction[] {
   return physicalGamepads().flatMap((gamepad) => {
-    if (gamepad === null) return []
     const {
       buttons,
       sticks: [x, y],
@@ -115,7 +129,11 @@ function isTextField(element: unknown): element is HTMLInputElement {
 
 /** What can be navigated. Undefined while a game has the input. */
 function scope(): HTMLElement | undefined {
-  const selectors = ['.library', '.room[data-cover="full"]', '.room[data-role="spectator"]']
+  const selectors = [
+    '.library',
+    '.room[data-cover="full"]',
+    '.room:is([data-role="spectator"], [data-state="preview"])',
+  ]
   return topDialog() ?? selectors.map((one) => [...document.querySelectorAll<HTMLElement>(one)].at(-1)).find(Boolean)
 }
 

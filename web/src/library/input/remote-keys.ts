@@ -45,8 +45,3 @@ export function actionOf(
   if (key === 'Escape' && code === '') return 'back'
   return BY_NUMBER.get(keyCode) ?? BY_NAME.get(key)
 }
-
-/** Whether the browser says that it runs on a TV. */
-export function isTv(userAgent: string): boolean {
-  return /\bTV\b|SmartTV|GoogleTV|Tizen|Web0S|VIDAA|BRAVIA|\bAFT[A-Z]/i.test(userAgent)
-}

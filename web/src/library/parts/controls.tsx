@@ -139,6 +139,25 @@ export function Toggle({ label, value, onChange }: Input<boolean>): VNode {
   )
 }
 
+/** A value that two buttons lower and raise. */
+export function Steps({ label, text, onStep }: { label: string; text: string; onStep: (by: -1 | 1) => void }): VNode {
+  const id = useId()
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <div class="stepper">
+        <Button label={`Lower ${label.toLowerCase()}`} onClick={() => onStep(-1)}>
+          −
+        </Button>
+        <output id={id}>{text}</output>
+        <Button label={`Higher ${label.toLowerCase()}`} onClick={() => onStep(1)}>
+          +
+        </Button>
+      </div>
+    </div>
+  )
+}
+
 /** `zero` says what 0 means. */
 export function Stepper({
   label,

@@ -6,18 +6,22 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { copyText } from '../../shared/copy-text.ts'
 import { isLoopback } from '../data/link-base.ts'
 import { notify, pageHistory, store } from '../data/store.ts'
-import { QrCode } from './art.tsx'
+import { Icon, QrCode } from './art.tsx'
 import { Button, type Parent } from './controls.tsx'
 
 interface DialogProps extends Parent {
   title: string
-  isWide?: boolean
-  /** Leaves most of the screen in sight. */
-  isAside?: boolean
+  /** `aside` leaves most of the screen in sight. `rail` and `pane` are the two levels of the game's menu. */
+  look?: 'wide' | 'aside' | 'rail' | 'pane'
   onClose: () => void
+  /** For a pane: closes the whole menu. */
+  onResume?: () => void
 }
 
-export function Dialog({ title, isWide, isAside, onClose, children }: DialogProps): VNode {
+/** In a pane, the browser would choose Back. */
+const FIRST_CONTROLS = ['[data-first]', '.pane-head ~ button, .pane-head ~ * button']
+
+export function Dialog({ title, look, onClose, onResume = onClose, children }: DialogProps): VNode {
   const ref = useRef<HTMLDialogElement>(null)
   const noticeRef = useRef<HTMLParagraphElement>(null)
   const id = useId()
@@ -26,7 +30,8 @@ export function Dialog({ title, isWide, isAside, onClose, children }: DialogProp
     const dialog = ref.current
     pageHistory.catchBack()
     dialog?.showModal()
-    dialog?.querySelector<HTMLElement>('[data-first]')?.focus()
+    const [first] = FIRST_CONTROLS.flatMap((selector) => dialog?.querySelector<HTMLElement>(selector) ?? [])
+    first?.focus()
     return () => dialog?.close()
   }, [])
   const notice = store.notice === earlierNotice ? '' : store.notice
@@ -37,12 +42,29 @@ export function Dialog({ title, isWide, isAside, onClose, children }: DialogProp
   return (
     <dialog
       ref={ref}
-      class={isWide ? 'panel wide' : isAside ? 'panel aside' : 'panel'}
+      class={`panel ${look ?? ''}`}
       aria-labelledby={id}
       onClose={(event) => event.currentTarget.isConnected && onClose()}
+      onClick={({ target, currentTarget, clientX }) => {
+        // A tap on the game beside the menu.
+        const isBeside = target === currentTarget && clientX > currentTarget.getBoundingClientRect().right
+        if (isBeside && (look === 'rail' || look === 'pane')) onResume()
+      }}
     >
       <div class="stack">
-        <h2 id={id}>{title}</h2>
+        {look === 'pane' ? (
+          <div class="heading pane-head">
+            <Button label="Back" onClick={onClose}>
+              <Icon name="back" />
+            </Button>
+            <h2 id={id}>{title}</h2>
+            <Button label="Back to the game" onClick={onResume}>
+              <Icon name="close" />
+            </Button>
+          </div>
+        ) : (
+          <h2 id={id}>{title}</h2>
+        )}
         {children}
         <p ref={noticeRef} class="callout" role="status">
           {notice || null}
@@ -91,7 +113,12 @@ export function Confirm({ text, question, onConfirm, children, ...button }: Conf
   )
 }
 
-export function LinkDialog({ link, children, ...dialog }: DialogProps & { link: string }): VNode {
+export function LinkDialog({
+  link,
+  actions,
+  children,
+  ...dialog
+}: DialogProps & { link: string; actions?: VNode }): VNode {
   const copy = async (): Promise<void> =>
     notify((await copyText(link)) ? 'Copied.' : 'The browser refused to copy. Select the link instead.')
   return (
@@ -101,7 +128,7 @@ export function LinkDialog({ link, children, ...dialog }: DialogProps & { link: 
       <input type="text" readOnly aria-label="Link" value={link} onFocus={(event) => event.currentTarget.select()} />
       {isLoopback(link) && (
         <p class="callout">
-          This address works only on this machine. For others, start the library with --lan or --internet.
+          This address works only on this machine. For others, start Nestri with --lan or --internet.
         </p>
       )}
       <div class="actions">
@@ -109,6 +136,7 @@ export function LinkDialog({ link, children, ...dialog }: DialogProps & { link: 
           Copy link
         </Button>
         <Button onClick={dialog.onClose}>Done</Button>
+        {actions}
       </div>
     </Dialog>
   )

@@ -3,6 +3,7 @@
 
 import type { ComponentChildren, VNode } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
+import { findGame } from '../data/play.ts'
 import { pageHistory, query, store } from '../data/store.ts'
 import { Avatar, Backdrop, Brand, type Pictured } from './art.tsx'
 import { Link, type Parent } from './controls.tsx'
@@ -46,7 +47,7 @@ function placeFocus(title: string, preventScroll = false): void {
 }
 
 export function Page({ children, ...frame }: PageProps): VNode {
-  const { me, closed } = store.state ?? {}
+  const { me, closed, friends = [] } = store.state ?? {}
   const { name = '', role, playsOnly, minutesLeftToday } = me ?? {}
   return (
     <Frame {...frame}>
@@ -75,6 +76,18 @@ export function Page({ children, ...frame }: PageProps): VNode {
             <strong>The library is closed.</strong> <bdi>{closed.message}</bdi>
           </p>
         )}
+        {friends
+          .filter(({ isInvited }) => isInvited)
+          .map((friend) => (
+            <div key={friend.handle} class="callout heading" role="alert">
+              <span>
+                <bdi>{friend.name}</bdi> invites you to play <bdi>{findGame(friend.game)?.title}</bdi>.
+              </span>
+              <Link first class="button primary" href={`?watch=${friend.handle}`}>
+                Join
+              </Link>
+            </div>
+          ))}
         {children}
       </main>
     </Frame>

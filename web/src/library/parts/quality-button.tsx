@@ -9,13 +9,11 @@ import { Dialog } from './dialog.tsx'
 import { VideoFields } from './video-fields.tsx'
 
 /** Opens the dialog. Each change is stored at once, and reaches a running stream when the dialog closes. */
-export function QualityButton(look: { kind?: 'large' }): VNode {
+export function QualityButton(): VNode {
   const [isOpen, setOpen] = useState(false)
   return (
     <>
-      <Button {...look} onClick={() => setOpen(true)}>
-        Quality
-      </Button>
+      <Button onClick={() => setOpen(true)}>Quality</Button>
       {isOpen && <QualityDialog onClose={() => setOpen(false)} />}
     </>
   )

@@ -35,7 +35,7 @@ export function ScreenKeyboard({ field }: { field: HTMLInputElement }): VNode {
   const title = field.getAttribute('aria-label') ?? field.labels?.[0]?.textContent ?? 'Text'
   const switchTo = (other: string): void => setKeys(keys === other ? LETTERS : other)
   return (
-    <Dialog isAside title={title} onClose={close}>
+    <Dialog look="aside" title={title} onClose={close}>
       <Form onSubmit={close}>
         {/* The TV's own keyboard still works here, for other scripts. */}
         <input

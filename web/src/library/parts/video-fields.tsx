@@ -3,8 +3,7 @@
 
 import { DEFAULT_VIDEO_RULES, type VideoMode } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
-import { useId } from 'preact/hooks'
-import { Button } from './controls.tsx'
+import { Steps } from './controls.tsx'
 
 type Values = Omit<VideoMode, 'widthPixels'>
 
@@ -45,27 +44,14 @@ interface VideoFieldsProps {
 
 /** A value between two steps is shown as it is. */
 export function VideoFields({ values, hasAutomatic = false, onChange }: VideoFieldsProps): VNode {
-  const id = useId()
   const fields = SCALES.map(({ key, label, steps, format }) => {
     const value = values[key]
     const rank = (step: number): number => step || DEFAULT_VIDEO_RULES.usual[key] + 1
     const offered = hasAutomatic ? [...steps, 0].sort((a, b) => rank(a) - rank(b)) : steps
     const lower = offered.findLast((step) => rank(step) < rank(value)) ?? value
     const higher = offered.find((step) => rank(step) > rank(value)) ?? value
-    return (
-      <div key={key} class="field">
-        <label for={id + key}>{label}</label>
-        <div class="stepper">
-          <Button label={`Lower ${label.toLowerCase()}`} onClick={() => onChange({ [key]: lower })}>
-            −
-          </Button>
-          <output id={id + key}>{value === 0 ? 'Automatic' : format(value)}</output>
-          <Button label={`Higher ${label.toLowerCase()}`} onClick={() => onChange({ [key]: higher })}>
-            +
-          </Button>
-        </div>
-      </div>
-    )
+    const text = value === 0 ? 'Automatic' : format(value)
+    return <Steps key={key} label={label} text={text} onStep={(by) => onChange({ [key]: by < 0 ? lower : higher })} />
   })
   return <>{fields}</>
 }

@@ -35,7 +35,7 @@ export function Homes({ people }: { people: PersonView[] }): VNode {
     people.find(({ handle }) => handle === person)?.name ??
     (isOfRemovedPerson ? 'A removed person' : 'Nobody in this library')
   return (
-    <Section title="Homes">
+    <Section title="Saved games">
       <p>{problem ?? "A home holds a person's saves, logins and installed games. Its size includes its copies."}</p>
       {value?.homes.length === 0 && <p>There are no homes yet.</p>}
       <ul class="rows">

@@ -82,7 +82,7 @@ function Heading({ homes, home, onlyTitle }: HeadingProps): VNode {
     <>
       <h1>Saved games</h1>
       {homes.length > 1 && (
-        <nav class="tabs" aria-label="Homes">
+        <nav class="tabs" aria-label="Kinds of saved games">
           {homes.map((name) => (
             <Link key={name} class="tab" href={`?saves&home=${name}`} isCurrent={name === home}>
               {name || 'Most games'}

@@ -6,6 +6,7 @@ import type { DeviceView, LibraryState } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { act, send } from '../data/portal.ts'
+import { forgetStills } from '../data/stills.ts'
 import { go, notify, store } from '../data/store.ts'
 import { ConfirmRemoval } from '../parts/confirm-removal.tsx'
 import { Button, Field, Form, Link } from '../parts/controls.tsx'
@@ -31,7 +32,7 @@ export function Account({ state: { me, devices, hasGateway } }: { state: Library
           <Link class="button" href="?saves">
             Saved games
           </Link>
-          <Confirm text="Sign out" question="Sign out on this device?" onConfirm={() => act('sign-out', {}, enter)}>
+          <Confirm text="Sign out" question="Sign out on this device?" onConfirm={signOut}>
             To come back, you need another signed-in device or a new invite. Your saved games stay.
           </Confirm>
         </div>
@@ -126,4 +127,9 @@ export function Devices({ devices }: { devices: DeviceView[] }): VNode {
       ))}
     </ul>
   )
+}
+
+function signOut(): void {
+  forgetStills()
+  act('sign-out', {}, enter)
 }

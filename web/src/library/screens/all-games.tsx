@@ -2,11 +2,11 @@
 // The tiles of all games, with their search and filters.
 
 import { countSystems } from '@nestri/protocol/library'
-import type { GameView } from '@nestri/protocol/library'
+import type { GameView, SystemCounts } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
-import { useMemo } from 'preact/hooks'
+import { useEffect, useMemo, useState } from 'preact/hooks'
 import { counted } from '../../shared/text.ts'
-import { filterGames, type Filters, letterOf, NO_FILTERS } from '../data/browse.ts'
+import { countFilters, filterGames, type Filters, letterOf, NO_FILTERS } from '../data/browse.ts'
 import { store, update } from '../data/store.ts'
 import { Cover } from '../parts/art.tsx'
 import { Button, Link, Search, Toggle } from '../parts/controls.tsx'
@@ -29,8 +29,15 @@ function browse(change: Partial<Filters>, letter = ''): void {
   update()
 }
 
+interface AllGamesProps {
+  games: GameView[]
+  onFocus: (game: GameView) => void
+  /** Gets the first result of each search, and undefined without one. */
+  onFound: (game: GameView | undefined) => void
+}
+
 /** Renders only the tiles up to a screen below the visible ones. */
-export function AllGames({ games }: { games: GameView[] }): VNode {
+export function AllGames({ games, onFocus, onFound }: AllGamesProps): VNode {
   const person = store.state?.me.handle ?? ''
   // People share a TV, but not their searches.
   if (person !== browsing.person) Object.assign(browsing, { person, filters: NO_FILTERS, letter: '', position: 0 })
@@ -46,35 +53,61 @@ export function AllGames({ games }: { games: GameView[] }): VNode {
     }
   }, [games, filters, letter, favourites.join()])
   const [shown, list] = useGrowing(found, browsing.position)
-  const toggles = TOGGLES.filter(
-    ([key]) => isLarge || filters[key] || (key === 'onlyFavourites' && favourites.length > 0),
-  )
-  const tools = (
-    <>
-      <p role="status">{found.length === 0 ? 'No game matches' : counted(found.length, 'game')}</p>
-      <Search label="Search games" value={filters.search} onChange={(search) => browse({ search })} />
-    </>
-  )
+  useEffect(() => onFound(filters.search === '' ? undefined : found[0]), [filters.search])
+  const focus = (game: GameView, position: number): void => {
+    browsing.position = position
+    onFocus(game)
+  }
   return (
-    <Section title="All games" tools={tools}>
-      <div class="filters" role="group" aria-label="Filters">
+    <Section
+      title="All games"
+      tools={<Tools count={found.length} systems={systems} letters={letters} isLarge={isLarge} />}
+    >
+      <ul class={isLarge ? 'tiles many' : 'tiles'} ref={list}>
+        {shown.map((game, i) => (
+          <Tile key={game.id} id={`game-${game.id}`} game={game} onFocus={() => focus(game, i)} />
+        ))}
+      </ul>
+    </Section>
+  )
+}
+
+interface ToolsProps {
+  count: number
+  systems: SystemCounts
+  letters: readonly string[]
+  isLarge: boolean
+}
+
+/** On a phone, filters and letters lie behind one button, so that the first screen has covers. */
+function Tools({ count, systems, letters, isLarge }: ToolsProps): VNode {
+  const [isOpen, setOpen] = useState(false)
+  const { filters, letter } = browsing
+  const hasFavourites = (store.state?.favourites ?? []).length > 0
+  const toggles = TOGGLES.filter(([key]) => isLarge || filters[key] || (key === 'onlyFavourites' && hasFavourites))
+  const set = countFilters(filters) + Number(letter !== '')
+  return (
+    <>
+      <p role="status">{count === 0 ? 'No game matches' : counted(count, 'game')}</p>
+      <Search label="Search games" value={filters.search} onChange={(search) => browse({ search })} />
+      {(toggles.length > 0 || systems.length > 1) && (
+        <button type="button" class="button unfold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {set === 0 ? 'Filters' : `Filters: ${set}`}
+        </button>
+      )}
+      <div class="filters" role="group" aria-label="Filters" data-open={isOpen || count === 0}>
         <SystemPicker systems={systems} value={filters.system} onChange={(system) => browse({ system })} />
         {toggles.map(([key, label]) => (
           <Toggle key={key} label={label} value={filters[key]} onChange={(isOn) => browse({ [key]: isOn })} />
         ))}
-        {found.length === 0 && <Button onClick={() => browse(NO_FILTERS)}>Clear filters</Button>}
+        {count === 0 && <Button onClick={() => browse(NO_FILTERS)}>Clear filters</Button>}
       </div>
-      <div class="letters" role="group" aria-label="First letter">
+      <div class="letters" role="group" aria-label="First letter" data-open={isOpen}>
         {letters.map((one) => (
           <Toggle key={one} label={one || 'All'} value={one === letter} onChange={() => browse({}, one)} />
         ))}
       </div>
-      <ul class={isLarge ? 'tiles many' : 'tiles'} ref={list}>
-        {shown.map((game, i) => (
-          <Tile key={game.id} id={`game-${game.id}`} game={game} onFocus={() => (browsing.position = i)} />
-        ))}
-      </ul>
-    </Section>
+    </>
   )
 }
 

@@ -4,7 +4,7 @@
 import type { GameView, SessionView, VisitorView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { counted } from '../../shared/text.ts'
+import { playersText } from '../../shared/text.ts'
 import { groupOf, nameOf } from '../data/group.ts'
 import { findGame, play } from '../data/play.ts'
 import { readGame } from '../data/portal.ts'
@@ -51,7 +51,7 @@ export function StartButtons({
 export function ChangeGameButtons({ session, game }: { session: SessionView; game: GameView }): VNode {
   const [asked, setAsked] = useState<{ withPhones: boolean }>()
   const close = (): void => setAsked(undefined)
-  const group = groupOf(session)
+  const group = groupOf(session, session.excluded)
   const change = (keepGroup: boolean): void => {
     close()
     play(game, { ...asked, replace: true, keepGroup })
@@ -87,18 +87,20 @@ export function ChangeGameButtons({ session, game }: { session: SessionView; gam
 
 function WhoFollows({ group, game }: { group: VisitorView[]; game: GameView }): VNode {
   const { value: details } = useAnswer(async () => await readGame(game.id), game.id)
-  const following = group.filter(({ phone }) => !details?.isUnsandboxed || phone === undefined || 'ownDevice' in phone)
+  const following = group.filter(
+    ({ name, phone }) => !details?.isUnsandboxed || (name ?? phone?.ownDevice) !== undefined,
+  )
   return (
     <>
       {following.length > 0 && (
         <p>
           <bdi>{new Intl.ListFormat('en').format(following.map(nameOf))}</bdi> can come along, and would use your saved
-          games and logins. This game has {counted(game.seats, 'seat')}.
-          {following.some(({ phone }) => phone === undefined) && ' A friend needs it in their own library.'}
+          games and logins. This game is for {playersText(game.seats)}.
+          {following.some(({ phone }) => phone === undefined) && ' Whoever may not play it waits for the next game.'}
         </p>
       )}
       {following.length < group.length && (
-        <p class="callout">Guests' phones stay behind, because this game does not run in the sandbox.</p>
+        <p class="callout">Guests wait for the next game, because this one does not run in the sandbox.</p>
       )}
     </>
   )

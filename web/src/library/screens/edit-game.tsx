@@ -90,7 +90,7 @@ function EditGame({ game, stored, onClose }: { game: GameView; stored: Stored; o
             />
           </>
         ) : (
-          <p>Its title, cover and seats are set in its NestriGame.</p>
+          <p>Its title, cover and players are set in its NestriGame.</p>
         )}
         {program && <ProgramFields game={game.id} isAdded={isAdded} value={program} onChange={setProgram} />}
         <Picker label="Gamepad" options={PRESETS} value={gamepadPreset} onChange={choosePreset} />
@@ -119,7 +119,7 @@ function OwnFields({ own, isEmulated, title, seats, onTitle, onSeats }: OwnField
     <>
       <Field label="Title" placeholder={own.title} maxLength={MAX_TITLE_CHARS} value={title} onChange={onTitle} />
       <Stepper
-        label="Seats"
+        label="Players"
         step={1}
         max={MAX_SEATS}
         zero={`${own.seats}, as found`}
@@ -128,7 +128,7 @@ function OwnFields({ own, isEmulated, title, seats, onTitle, onSeats }: OwnField
       />
       {isEmulated && (
         <p>
-          More seats than a console has ports plug in its multitap, if the emulator has one. Only some games work with
+          More players than a console has ports plug in its multitap, if the emulator has one. Only some games work with
           it.
         </p>
       )}

@@ -4,8 +4,9 @@
 import { stepText } from '@nestri/protocol/library'
 import type { GameView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
 import { browserProblem } from '../../shared/browser-needs.ts'
-import { counted, sentence } from '../../shared/text.ts'
+import { playersText, sentence } from '../../shared/text.ts'
 import { becomeGamepad, findGame, play } from '../data/play.ts'
 import { act, readGame } from '../data/portal.ts'
 import { store } from '../data/store.ts'
@@ -19,7 +20,7 @@ import { QualityButton } from '../parts/quality-button.tsx'
 import { ChangeGameButtons, continues, progressText, StartButtons } from './change-game.tsx'
 import { EditButton } from './edit-game.tsx'
 
-const HOMES = { person: 'Your own saved games', none: 'Progress is not kept', host: "The host's saved games" }
+const HOMES = { person: undefined, none: 'Progress is not kept', host: "The host's saved games" }
 
 const LONG_TITLE_CHARS = 36
 
@@ -32,10 +33,11 @@ export function Hero({
   const { session, closed } = store.state ?? {}
   const own = session?.game === game.id ? session : undefined
   const idleText = closed === undefined ? lead : 'Closed for now'
+  const saves = savesText(game)
   const readyText = session?.isPaused ? 'Paused' : 'Still running'
   return (
     <section class="hero">
-      <Cover game={game} />
+      <Cover game={game} prefersStill={!first} />
       <div class="stack">
         <p class="lead">{own === undefined ? idleText : own.step === 'ready' ? readyText : stepText(own)}</p>
         <h1 class={game.title.length > LONG_TITLE_CHARS ? 'long' : undefined}>
@@ -44,20 +46,19 @@ export function Hero({
         <p class="actions">
           {game.system !== undefined && <bdi class="chip">{game.system}</bdi>}
           {game.needsKeyboard && <span class="chip">Needs a keyboard</span>}
-          <span class="chip">{counted(game.seats, 'seat')}</span>
-          <span class="chip">{savesText(game)}</span>
+          <span class="chip">{playersText(game.seats)}</span>
+          {saves !== undefined && <span class="chip">{saves}</span>}
         </p>
       </div>
       <div class="actions">
         <PlayButtons game={game} first={first} />
-        <QualityButton kind="large" />
         {children}
       </div>
     </section>
   )
 }
 
-function savesText(game: GameView): string {
+function savesText(game: GameView): string | undefined {
   const { session, recent = [] } = store.state ?? {}
   const hasStopped = session?.game !== game.id && recent.includes(game.id)
   return hasStopped && continues(game) ? 'Continues where you stopped' : HOMES[game.home]
@@ -128,37 +129,44 @@ function Details({ game }: { game: GameView }): VNode {
   const { value: details } = useAnswer(async () => await readGame(game.id), game.id)
   const isFavourite = favourites.includes(game.id)
   const hasState = continues(game) && game.problem === undefined
+  const [isOpen, setOpen] = useState(false)
   return (
-    <div class="stack details">
-      <div class="actions">
-        <Button onClick={() => act('favourite', { game: game.id, isFavourite: !isFavourite })}>
-          {isFavourite && <span class="star" />}
-          {isFavourite ? 'Remove favourite' : 'Add to favourites'}
-        </Button>
-        {hasState && isFree() && (
-          <Confirm
-            text="Start afresh"
-            question={`Start ${game.title} afresh?`}
-            onConfirm={() => play(game, { fresh: true })}
-          >
-            It starts as if you had switched the console on, and not where your last session ended. What you saved in
-            the game itself is kept.
-          </Confirm>
+    <>
+      <button type="button" class="button large" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        More
+      </button>
+      <div class="stack details">
+        <div class="actions" hidden={!isOpen}>
+          <Button onClick={() => act('favourite', { game: game.id, isFavourite: !isFavourite })}>
+            {isFavourite && <span class="star" />}
+            {isFavourite ? 'Remove favourite' : 'Add to favourites'}
+          </Button>
+          {hasState && isFree() && (
+            <Confirm
+              text="Start afresh"
+              question={`Start ${game.title} afresh?`}
+              onConfirm={() => play(game, { fresh: true })}
+            >
+              It starts as if you had switched the console on, and not where your last session ended. What you saved in
+              the game itself is kept.
+            </Confirm>
+          )}
+          {game.home === 'person' && (
+            <Link class="button" href={`?saves=${game.id}`}>
+              Saved games
+            </Link>
+          )}
+          <QualityButton />
+          <KeyboardPicker />
+          {details?.host && <EditButton game={game} />}
+        </div>
+        <p class="description" dir="auto">
+          {details?.description}
+        </p>
+        {details?.appSize && (
+          <p class="description">In a Moonlight app, choose {details.appSize} or less for this game.</p>
         )}
-        {game.home === 'person' && (
-          <Link class="button" href={`?saves=${game.id}`}>
-            Saved games
-          </Link>
-        )}
-        <KeyboardPicker />
-        {details?.host && <EditButton game={game} />}
       </div>
-      <p class="description" dir="auto">
-        {details?.description}
-      </p>
-      {details?.appSize && (
-        <p class="description">In a Moonlight app, choose {details.appSize} or less for this game.</p>
-      )}
-    </div>
+    </>
   )
 }

@@ -4,8 +4,10 @@
 import { endText } from '@nestri/protocol/library'
 import type { FriendView, GameView, LibraryState } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
 import { askToPlay, findGame } from '../data/play.ts'
 import { act } from '../data/portal.ts'
+import { isNavigatingByArrows } from '../input/navigation.ts'
 import { Avatar } from '../parts/art.tsx'
 import { Button, Link } from '../parts/controls.tsx'
 import { Page, Row, Section } from '../parts/page.tsx'
@@ -24,7 +26,10 @@ export function Home({ state, games, found }: HomeProps): VNode {
   const recent = state.recent.flatMap((id) => findGame(id) ?? [])
   const running =
     session && (findGame(session.game) ?? { id: session.game, title: session.title, seats: 1, home: 'person' as const })
-  const featured = running ?? recent[0] ?? games.find(({ problem }) => problem === undefined) ?? games[0]
+  const [pointedAt, setPointedAt] = useState<GameView>()
+  // A pointer's click must not move the tiles under it, so only the focus of a remote or gamepad counts.
+  const follow = (game: GameView): void => (isNavigatingByArrows() ? setPointedAt(game) : undefined)
+  const featured = running ?? findGame(pointedAt?.id) ?? firstOf(recent, games)
   return (
     <Page title="Library" art={featured}>
       <Ended ended={state.ended} isClosed={state.closed !== undefined} />
@@ -37,7 +42,7 @@ export function Home({ state, games, found }: HomeProps): VNode {
       {featured === undefined ? (
         <Empty isHost={state.me.role === 'host'} offer={found?.offer} />
       ) : (
-        <Hero first={false} game={featured} lead={recent.length > 0 ? 'Play again' : 'Start here'}>
+        <Hero first={false} game={featured} lead={leadOf(featured, recent, pointedAt)}>
           {found?.link}
         </Hero>
       )}
@@ -54,14 +59,23 @@ export function Home({ state, games, found }: HomeProps): VNode {
         <Section title="Recently played">
           <ul class="tiles many recent">
             {recent.map((game) => (
-              <Tile key={game.id} id={`recent-${game.id}`} game={game} />
+              <Tile key={game.id} id={`recent-${game.id}`} game={game} onFocus={() => follow(game)} />
             ))}
           </ul>
         </Section>
       )}
-      {games.length > 0 && <AllGames games={games} />}
+      {games.length > 0 && <AllGames games={games} onFocus={follow} onFound={setPointedAt} />}
     </Page>
   )
+}
+
+function firstOf(recent: readonly GameView[], games: readonly GameView[]): GameView | undefined {
+  return recent[0] ?? games.find(({ problem }) => problem === undefined) ?? games[0]
+}
+
+function leadOf(game: GameView, recent: readonly GameView[], pointedAt: GameView | undefined): string {
+  if (recent.includes(game)) return 'Play again'
+  return pointedAt === undefined ? 'Start here' : 'Ready to play'
 }
 
 function Ended({ ended, isClosed }: { ended: LibraryState['ended']; isClosed: boolean }): VNode | null {
@@ -96,13 +110,22 @@ function Empty({ isHost, offer }: { isHost: boolean; offer: VNode | undefined })
 }
 
 function Friend({ friend }: { friend: FriendView }): VNode {
-  const { handle, name, access, game, request } = friend
+  const { handle, name, access, game, request, isExcluded } = friend
   return (
     <Row
       icon={<Avatar name={name} />}
       title={name}
-      text={[findGame(game)?.title ?? 'Private session', request === 'declined' && 'said not now']}
+      text={[
+        findGame(game)?.title ?? 'Private session',
+        isExcluded && 'you join the next game',
+        request === 'declined' && 'said not now',
+      ]}
     >
+      {isExcluded && (
+        <Link class="button" href={`?watch=${handle}`}>
+          Wait
+        </Link>
+      )}
       {access !== undefined && (
         <Link class={access === 'player' ? 'button primary' : 'button'} href={`?watch=${handle}`}>
           {access === 'player' ? 'Play along' : 'Watch'}
@@ -113,8 +136,8 @@ function Friend({ friend }: { friend: FriendView }): VNode {
   )
 }
 
-export function AskButton({ friend: { handle, access, request } }: { friend: FriendView }): VNode | null {
-  if (access === 'player') return null
+export function AskButton({ friend: { handle, access, request, isExcluded } }: { friend: FriendView }): VNode | null {
+  if (access === 'player' || isExcluded) return null
   return (
     <Button onClick={() => askToPlay(handle)}>
       {request === 'asked' ? 'Waiting for an answer' : 'Ask to play along'}

@@ -9,25 +9,22 @@ import { store } from '../data/store.ts'
 
 const POLL_MS = 2_000
 /** Only wrong secrets are too many, and a portal of an earlier release lacks the route. */
-const FINAL = /^ERR_(GUEST_LINK|TOO_OFTEN|NOT_FOUND|MESSAGE_)/
+const FINAL = /^ERR_(GUEST_LINK|PARTY_LINK|TOO_OFTEN|NOT_FOUND|MESSAGE_)/
 
-/** The last view stays while the portal is away. `refresh` asks at once, and never rejects. */
-export function useGuestView(secret: string): {
-  view: GuestView | undefined
+interface Polled<T> {
+  /** The last one stays while the portal is away. */
+  value: T | undefined
   isOver: boolean
+  /** Asks at once, and never rejects. */
   refresh: () => Promise<void>
-} {
-  const [view, setView] = useState<GuestView>()
+}
+
+/** Asks again and again, until the portal says that the secret in `key` has ended. */
+export function usePolled<T>(ask: () => Promise<T>, key: string): Polled<T> {
+  const [value, setValue] = useState<T>()
   const [isOver, setOver] = useState(false)
-  const refresh = async (): Promise<void> => {
-    try {
-      const answer = await send('read-guest', { secret })
-      store.skewMs = answer.nowUnixMs - Date.now()
-      setView(answer)
-    } catch (error) {
-      if (FINAL.test((error as Refusal).code)) setOver(true)
-    }
-  }
+  const refresh = async (): Promise<void> =>
+    await ask().then(setValue, (error: unknown) => setOver((before) => before || FINAL.test((error as Refusal).code)))
   useEffect(() => {
     let isWanted = !isOver
     const poll = (): void => {
@@ -35,6 +32,15 @@ export function useGuestView(secret: string): {
     }
     poll()
     return () => void (isWanted = false)
-  }, [secret, isOver])
-  return { view, isOver, refresh }
+  }, [key, isOver])
+  return { value, isOver, refresh }
+}
+
+export function useGuestView(secret: string): Omit<Polled<never>, 'value'> & { view: GuestView | undefined } {
+  const { value: view, ...rest } = usePolled(async () => {
+    const answer = await send('read-guest', { secret })
+    store.skewMs = answer.nowUnixMs - Date.now()
+    return answer
+  }, secret)
+  return { view, ...rest }
 }

@@ -12,23 +12,23 @@ import {
 import type { SessionView, VisitorView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { RoomPage } from '../../room/room-page.ts'
-import type { Question, RoomDialog } from '../../room/visit.ts'
+import type { Question } from '../../room/visit.ts'
+import { isTv } from '../../shared/browser-needs.ts'
 import { decodableCodecs, deviceTraits } from '../data/device.ts'
 import { groupOf, isScreenOnly, nameOf } from '../data/group.ts'
 import { findGame, pending } from '../data/play.ts'
 import { act, send } from '../data/portal.ts'
+import { keepStill } from '../data/stills.ts'
 import { go, notify, query, store } from '../data/store.ts'
 import { Activity } from '../input/activity.ts'
-import { isTv } from '../input/remote-keys.ts'
+import type { MenuExtras } from '../menu/game-menu.tsx'
 import { Button, Link } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useNowMs } from '../parts/hooks.ts'
 import { Gate } from '../parts/page.tsx'
-import { EmulatorDialog } from './emulator-dialog.tsx'
-import { EmulatorLink } from './emulator-link.ts'
+import { continues } from '../screens/change-game.tsx'
+import { ownerExtras, RestartButton, restartQuestion } from './owner-menu.tsx'
 import { PhonesDialog } from './phones-dialog.tsx'
-import { RestartButton, restartQuestion, SessionMenu } from './session-menu.tsx'
 import { Starting } from './starting.tsx'
 import { Stream } from './stream.tsx'
 import { requestOf } from './visitor-rows.tsx'
@@ -37,6 +37,7 @@ import { requestOf } from './visitor-rows.tsx'
 const PENDING_MS = 3_000
 /** A change of codec takes about a second, and several on a busy machine. */
 const CODEC_CHANGE_MS = 6_000
+const STILL_EVERY_MS = 60_000
 
 /** Leads back to the library when there is no session, or after an installer to the host's games. */
 export function OwnSession({ session }: { session: SessionView | undefined }): VNode {
@@ -79,10 +80,8 @@ function needsNoInput({ game, isPaused, visitors }: SessionView): boolean {
 function Running({ session }: { session: SessionView }): VNode {
   const [video, setVideo] = useState<'awaited' | 'shown' | 'refused'>('awaited')
   const [hasAnswer, isRefused] = [video !== 'awaited', video === 'refused']
-  const [dialog, setDialog] = useState<'menu' | 'phones' | 'emulator'>()
-  useArrival(video === 'shown', () => setDialog('phones'))
-  const page = useRef<RoomPage>(null)
-  const [emulator] = useState(() => new EmulatorLink((message) => page.current?.send(message) === true))
+  const [hasPhones, setPhones] = useState(false)
+  useArrival(video === 'shown', () => setPhones(true))
   const isScreen = useRef(false)
   isScreen.current = isScreenOnly(session, store.state?.me.device) ?? isScreen.current
   const isStarting = !hasAnswer && session.step !== 'ready'
@@ -90,44 +89,53 @@ function Running({ session }: { session: SessionView }): VNode {
   const { activity, isAsked, stay } = useUntouched(needsNoInput(session))
   const nowMs = useNowMs()
   useNotices(session, blind, nowMs)
-  const close = (): void => setDialog(undefined)
-  const open = (next: RoomDialog | 'phones' | 'emulator'): void => {
-    if (next === 'phones' || next === 'emulator') return setDialog(next)
-    close()
-    page.current?.open(next)
+  const takeStill = useStills(session)
+  const extras = (close: () => void): MenuExtras => {
+    const onPhones = (): void => {
+      close()
+      setPhones(true)
+    }
+    return ownerExtras({ session, offersRestart: isRefused || blind !== undefined, onPhones })
   }
   return (
     <>
       {(hasAnswer || isJoinable(session)) && (
         <Stream
           getPass={async () => await send('pass', await deviceTraits())}
-          page={page}
           mode={isScreen.current ? 'screen' : undefined}
-          question={dialog === 'menu' ? undefined : questionOf(session, isRefused, nowMs)}
-          isPaused={dialog !== undefined || isAsked}
+          questions={questionsOf(session, isRefused, nowMs)}
+          extras={extras}
+          onMenu={takeStill}
+          hasDialog={hasPhones || isAsked}
           isCovered={isStarting}
-          onMenu={() => setDialog('menu')}
           onVideo={() => setVideo('shown')}
           onUndecodable={() => setVideo('refused')}
-          onMessage={(message) => emulator.onMessage(message)}
           onInput={(event) => activity.take(event, Date.now())}
         />
       )}
       {isStarting && <Starting session={session} nowMs={nowMs} onCancel={() => act('end', {})} />}
-      {dialog === 'menu' && (
-        <SessionMenu
-          session={session}
-          hasEmulator={emulator.hasControls}
-          offersRestart={isRefused || blind !== undefined}
-          onOpen={open}
-          onClose={close}
-        />
+      {hasPhones && (
+        <PhonesDialog session={session} isPlayedHere={activity.hasPlayed} onClose={() => setPhones(false)} />
       )}
-      {dialog === 'phones' && <PhonesDialog session={session} isPlayedHere={activity.hasPlayed} onClose={close} />}
-      {dialog === 'emulator' && <EmulatorDialog link={emulator} onClose={close} />}
       <StillThere isAsked={isAsked} onStay={stay} />
     </>
   )
+}
+
+/** Keeps a picture of a game that continues where it stopped: now and then, and whenever the result is called. */
+function useStills({ game, step }: SessionView): () => void {
+  const take = (): void => {
+    if (step === 'ready' && continues(findGame(game))) keepStill(game, document.querySelector('.stream #video'))
+  }
+  useEffect(() => {
+    const timer = setInterval(take, STILL_EVERY_MS)
+    addEventListener('pagehide', take)
+    return () => {
+      clearInterval(timer)
+      removeEventListener('pagehide', take)
+    }
+  }, [step])
+  return take
 }
 
 function StillThere({ isAsked, onStay }: { isAsked: boolean; onStay: () => void }): VNode | null {
@@ -149,7 +157,7 @@ function useArrival(hasVideo: boolean, showPhones: () => void): void {
     if (query('play') === 'phones') {
       go('?play', 'replaceState')
       showPhones()
-    } else if (isTv(navigator.userAgent) && store.notice === '') notify("The remote's Back opens Session.")
+    } else if (isTv() && store.notice === '') notify("The remote's Back opens the menu.")
   }, [hasVideo])
 }
 
@@ -166,13 +174,14 @@ function Undecodable({ session }: { session: SessionView }): VNode {
   )
 }
 
-function questionOf(session: SessionView, isRefused: boolean, nowMs: number): Question | undefined {
+function questionsOf(session: SessionView, isRefused: boolean, nowMs: number): Question[] {
   const { visitors, ending } = session
-  if (ending?.reason === 'untouched' || ending?.closedMessage !== undefined)
-    return { ...endingText(ending, nowMs), answers: [] }
-  if (isRefused) return restartQuestion(session)
-  const asker = visitors.find(({ asks }) => asks)
-  return asker && requestOf(asker)
+  const isEnding = ending?.reason === 'untouched' || ending?.closedMessage !== undefined
+  return [
+    ...(isEnding ? [{ ...endingText(ending, nowMs), answers: [] }] : []),
+    ...(isRefused ? [restartQuestion(session)] : []),
+    ...visitors.filter(({ asks }) => asks).map(requestOf),
+  ]
 }
 
 function useNotices(session: SessionView, blind: VisitorView | undefined, nowMs: number): void {
@@ -182,7 +191,7 @@ function useNotices(session: SessionView, blind: VisitorView | undefined, nowMs:
     store.state?.isDiskFull && "The host's disk is full. Do not overwrite a saved game until there is space again.",
   )
   const here = session.visitors.filter(({ isHere }) => isHere).map(nameOf)
-  const advice = blind?.isHere ? ` ${nameOf(blind)} gets no video until you restart the game under Session.` : ''
+  const advice = blind?.isHere ? ` ${nameOf(blind)} gets no video until you restart the game under Settings.` : ''
   useNotice(here.length === 0 ? undefined : `Here with you: ${here.join(', ')}.${advice}`)
 }
 

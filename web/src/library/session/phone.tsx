@@ -47,7 +47,7 @@ export function PhoneVisit({ secret }: { secret: string }): VNode {
       />
     )
   if (view === undefined) return <Gate title="One moment" />
-  if (view.isWaiting) return <NextGame title={view.title} />
+  if (view.isWaiting) return <NextGame title={view.title} outside={view.outside} />
   return (
     <Visit key={view.sessionId} mode="gamepad" title={`You are ${view.name}`} ending={view.ending} getPass={getPass} />
   )

@@ -4,7 +4,7 @@
 import type { CommandResult, SessionView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { counted } from '../../shared/text.ts'
+import { playersText } from '../../shared/text.ts'
 import { phonesOf } from '../data/group.ts'
 import { isLoopback, nearbyBase } from '../data/link-base.ts'
 import { findGame } from '../data/play.ts'
@@ -35,7 +35,7 @@ export function PhonesDialog({ session, isPlayedHere, onClose }: PhonesProps): V
     if (choice === undefined) choose(isPlayedHere)
   }, [])
   return (
-    <Dialog isWide title="Phones as gamepads" onClose={onClose}>
+    <Dialog look="wide" title="Phones as gamepads" onClose={onClose}>
       <div class="phones">
         <div class="phones-code">{link === undefined ? <p>{problem}</p> : <QrCode link={link} />}</div>
         <div class="stack">
@@ -46,8 +46,8 @@ export function PhonesDialog({ session, isPlayedHere, onClose }: PhonesProps): V
             </p>
           ) : (
             <p>
-              Scan this with a phone's camera to play, with your saved games and logins. This game has{' '}
-              {counted(findGame(session.game)?.seats ?? 1, 'seat')}.
+              Scan this with a phone's camera to play, with your saved games and logins. This game is for{' '}
+              {playersText(findGame(session.game)?.seats ?? 1)}.
             </p>
           )}
           {details?.isUnsandboxed && (

@@ -110,7 +110,7 @@ function Offer({ view, onPlay }: { view: TestView; onPlay: () => void }): VNode 
 }
 
 function Running({ session, visitor, onEnd }: { session: SessionView; visitor: Visitor; onEnd: () => void }): VNode {
-  const { title, step, ending, endsUnixMs = Infinity } = session
+  const { step, ending, endsUnixMs = Infinity } = session
   const nowMs = useNowMs()
   const [hasAnswer, setAnswered] = useState(false)
   const isStarting = !hasAnswer && step !== 'ready'
@@ -122,7 +122,7 @@ function Running({ session, visitor, onEnd }: { session: SessionView; visitor: V
     <>
       {(hasAnswer || isJoinable(session)) && (
         <Visit
-          title={title}
+          title="Saved games are not kept"
           ending={ending?.reason === 'untouched' || ending?.closedMessage !== undefined ? ending : undefined}
           getPass={async () => await send('test-pass', { ...visitor, ...(await deviceTraits()) })}
           isCovered={isStarting}

@@ -2,20 +2,16 @@
 // Somebody else's session, as a friend or by a guest link.
 
 import { closedText, endingText, timeWarning } from '@nestri/protocol/library'
-import type { Ending, FriendView, Pass } from '@nestri/protocol/library'
+import type { Ending, FriendView, GuestView, Pass } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
-import type { RoomPage } from '../../room/room-page.ts'
+import { useEffect } from 'preact/hooks'
 import { deviceTraits } from '../data/device.ts'
 import { findGame } from '../data/play.ts'
 import { send } from '../data/portal.ts'
 import { notify, pageHistory, store } from '../data/store.ts'
 import { Button, Link, type Parent } from '../parts/controls.tsx'
-import { Dialog } from '../parts/dialog.tsx'
 import { useNowMs } from '../parts/hooks.ts'
-import { KeyboardPicker } from '../parts/keyboard-picker.tsx'
 import { Gate } from '../parts/page.tsx'
-import { QualityButton } from '../parts/quality-button.tsx'
 import { AskButton } from '../screens/home.tsx'
 import { Refused } from '../screens/sign-in.tsx'
 import { useGuestView } from './guest-view.ts'
@@ -28,6 +24,7 @@ export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNo
   useEffect(() => {
     if (notice !== undefined) notify(notice)
   }, [notice])
+  if (friend?.isExcluded) return <NextGame title="" outside="excluded" />
   if (friend?.access === undefined) return <Over hasEnded={friend === undefined} notice={notice} />
   if (friend.isWaiting) return <NextGame title={findGame(friend.game)?.title ?? 'The next game'} />
   return (
@@ -68,20 +65,42 @@ export function Closed({ message }: { message: string }): VNode {
   return <Refused title="This session has ended" problem={closedText(message)} />
 }
 
-/** What a group sees between two games. */
-export function NextGame({ title }: { title: string }): VNode {
+const OUTSIDE = {
+  asking: ['Waiting to be let in', 'Your friend has been asked. Keep this page open.'],
+  excluded: ['You sit this game out', 'It is not open to you. Keep this page open, and you join the next one.'],
+} as const
+
+interface NextGameProps {
+  title: string
+  outside?: GuestView['outside']
+  /** Replaces the way back to the library. */
+  onLeave?: () => void
+}
+
+/** What a group sees between two games, and those who are not in this one. */
+export function NextGame({ title, outside, onLeave }: NextGameProps): VNode {
+  const [heading, text] = outside
+    ? OUTSIDE[outside]
+    : [title, 'Keep this page open. You join as soon as the game is ready.']
   return (
-    <Gate title={title}>
-      <p role="status">Keep this page open. You join as soon as the game is ready.</p>
-      <Link class="button" href="./">
-        Leave
-      </Link>
+    <Gate title={heading}>
+      <p role="status">{text}</p>
+      <Leave onLeave={onLeave} />
     </Gate>
   )
 }
 
+function Leave({ onLeave }: { onLeave: (() => void) | undefined }): VNode {
+  if (onLeave !== undefined) return <Button onClick={onLeave}>Leave</Button>
+  return (
+    <Link first class="button" href="./">
+      Leave
+    </Link>
+  )
+}
+
 interface VisitProps extends Parent {
-  /** Of its menu. */
+  /** Below the game's title in the menu. */
   title: string
   mode?: 'gamepad'
   ending: Ending | undefined
@@ -92,45 +111,13 @@ interface VisitProps extends Parent {
   onLeave?: () => void
 }
 
-export function Visit({ title, mode, ending, getPass, children, ...stream }: VisitProps): VNode {
-  const [isMenuOpen, setMenuOpen] = useState(false)
-  const page = useRef<RoomPage>(null)
+export function Visit({ title, ending, children, ...stream }: VisitProps): VNode {
   const nowMs = useNowMs()
-  const showControls = (): void => {
-    setMenuOpen(false)
-    page.current?.open('controls')
-  }
   return (
-    <>
-      <Stream
-        {...stream}
-        getPass={getPass}
-        page={page}
-        mode={mode}
-        question={ending && { ...endingText(ending, nowMs), answers: [] }}
-        isPaused={isMenuOpen}
-        onMenu={() => setMenuOpen(true)}
-      />
-      {isMenuOpen && (
-        <Dialog title={title} onClose={() => setMenuOpen(false)}>
-          <Button first kind="primary" onClick={() => setMenuOpen(false)}>
-            Back to the game
-          </Button>
-          {children}
-          <div class="actions even">
-            <Button onClick={showControls}>Controls</Button>
-            {mode === undefined && <QualityButton />}
-            {mode === undefined && <KeyboardPicker />}
-            {stream.onLeave === undefined ? (
-              <Link class="button" href="./">
-                Leave
-              </Link>
-            ) : (
-              <Button onClick={stream.onLeave}>Quit</Button>
-            )}
-          </div>
-        </Dialog>
-      )}
-    </>
+    <Stream
+      {...stream}
+      questions={ending ? [{ ...endingText(ending, nowMs), answers: [] }] : []}
+      extras={() => ({ subtitle: title, people: () => children, quit: <Leave onLeave={stream.onLeave} /> })}
+    />
   )
 }

@@ -5,15 +5,26 @@ import type { VisitorView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import type { Question } from '../../room/visit.ts'
 import { nameOf } from '../data/group.ts'
+import { findGame } from '../data/play.ts'
 import { act } from '../data/portal.ts'
+import { store } from '../data/store.ts'
 import { Button } from '../parts/controls.tsx'
 import { Row } from '../parts/page.tsx'
 
-export function VisitorRows({ visitors }: { visitors: readonly VisitorView[] }): VNode {
+interface VisitorRowsProps {
+  visitors: readonly VisitorView[]
+  excluded?: readonly VisitorView[] | undefined
+}
+
+export function VisitorRows({ visitors, excluded = [] }: VisitorRowsProps): VNode {
   return (
     <ul class="rows">
-      {visitors.map((visitor) => (
-        <Row key={visitor.id} title={nameOf(visitor)} text={describe(visitor)}>
+      {[...visitors, ...excluded].map((visitor) => (
+        <Row
+          key={visitor.id}
+          title={nameOf(visitor)}
+          text={excluded.includes(visitor) ? ['Sits this game out, and joins the next'] : describe(visitor)}
+        >
           {visitor.asks ? (
             requestOf(visitor).answers.map(({ label, onChoose }, at) => (
               <Button key={label} {...(at === 0 && { kind: 'primary' })} onClick={onChoose}>
@@ -21,9 +32,7 @@ export function VisitorRows({ visitors }: { visitors: readonly VisitorView[] }):
               </Button>
             ))
           ) : (
-            <Button label={`Remove ${nameOf(visitor)}`} onClick={() => act('remove-visitor', { id: visitor.id })}>
-              Remove
-            </Button>
+            <RemoveButton visitor={visitor} />
           )}
         </Row>
       ))}
@@ -31,7 +40,16 @@ export function VisitorRows({ visitors }: { visitors: readonly VisitorView[] }):
   )
 }
 
-/** A friend's request to play along. */
+export function RemoveButton({ visitor }: { visitor: VisitorView | undefined }): VNode | null {
+  if (visitor === undefined) return null
+  return (
+    <Button label={`Remove ${nameOf(visitor)}`} onClick={() => act('remove-visitor', { id: visitor.id })}>
+      Remove
+    </Button>
+  )
+}
+
+/** A friend's or guest's request to play along. */
 export function requestOf(visitor: VisitorView): Question {
   const { id } = visitor
   return {
@@ -44,14 +62,23 @@ export function requestOf(visitor: VisitorView): Question {
   }
 }
 
-function describe({ guestName, phone, role, player, isHere, asks, lacksCodec }: VisitorView): (string | false)[] {
+function describe(visitor: VisitorView): (string | false)[] {
+  const { guestName, phone, role, isHere, asks, lacksCodec, isGuest, isInvited } = visitor
   if (asks) return ['Asks to play, with your saved games']
-  const unseated = phone !== undefined && isHere ? 'Waits for a seat' : 'Plays along'
-  const playing = player === undefined ? unseated : `Player ${player + 1}`
+  if (isInvited) return ['Invited']
+  // Several people may use one guest link, and each has a row of their own once they have a seat.
+  const isLink = guestName !== undefined && !isGuest && phone === undefined
+  const doing = role === 'player' ? placeOf(visitor) : 'Watches'
   return [
-    role === 'player' ? playing : 'Watches',
-    guestName !== undefined && (phone === undefined ? 'guest link' : 'phone'),
+    isLink ? `Guest link to ${role === 'player' ? 'play' : 'watch'}` : doing,
+    phone !== undefined && 'phone',
     !isHere && 'not here',
     lacksCodec === true && 'gets no video',
   ]
+}
+
+function placeOf({ phone, player, isHere }: VisitorView): string {
+  if (player === undefined) return phone !== undefined && isHere ? 'Waits for a seat' : 'Plays along'
+  const seats = findGame(store.state?.session?.game)?.seats ?? Infinity
+  return player < seats ? `Player ${player + 1}` : 'Waits for a free player'
 }

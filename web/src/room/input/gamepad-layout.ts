@@ -90,6 +90,14 @@ export function standardButtons(pressed: Pick<ReadonlySet<Control>, 'has'>): Gam
   })
 }
 
+/** The same from how far each control is pressed, 0..1. */
+export function analogButtons(valueOf: (control: Control) => number): GamepadReading['buttons'] {
+  return STANDARD.buttons.map((control) => {
+    const value = control === undefined ? 0 : valueOf(control)
+    return { pressed: value > 0.5, value }
+  })
+}
+
 /** What the pad does at the moment. One in a layout that nobody knows is taken for a standard one. */
 export function readGamepad(gamepad: GamepadReading): GamepadState {
   const { axes, buttons } = gamepad

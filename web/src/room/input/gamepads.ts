@@ -5,6 +5,8 @@
 import { MAX_GAMEPADS, type GamepadRumble, type GamepadState } from '@nestri/protocol'
 import { type GamepadReading, readGamepad } from './gamepad-layout.ts'
 import { type Clock, HELD_INTERVAL_MS } from './input-sender.ts'
+import { applySetup } from './gamepad-setup.ts'
+import { setupOf } from './setups.ts'
 import { SessionChord } from './session-chord.ts'
 
 /** Browsers read pads about as often themselves. */
@@ -42,7 +44,7 @@ export interface GamepadsOptions {
   clock: Clock
   /** A button was pressed that nobody took: the player wants to play. */
   onJoin: () => void
-  /** Whether a chord opens the session's menu. */
+  /** Whether a chord opens the menu. */
   hasChord?: boolean
 }
 
@@ -59,12 +61,17 @@ export class Gamepads {
   /** Buttons that were down when somebody last looked, taken or not. */
   readonly #down = new Map<number, number>()
   /** By the browser's index, which need not start at 0. `pad` is the number that the room knows. */
-  readonly #physical = new Map<number, { pad: number; chord: SessionChord }>()
+  readonly #physical = new Map<number, { pad: number; chord: SessionChord; wasPressed?: boolean }>()
   #isPolling = false
   #changedAtMs = 0
 
   constructor(options: GamepadsOptions) {
     this.#options = options
+  }
+
+  /** Whether somebody has pressed a physical gamepad that is still there. Phones also list devices that are none. */
+  get isPhysicalInUse(): boolean {
+    return [...this.#physical.values()].some(({ wasPressed }) => wasPressed === true)
   }
 
   /** A pad is there: looks at all of them until none is left. */
@@ -115,6 +122,7 @@ export class Gamepads {
       const known = this.#physical.get(gamepad.index) ?? { pad: this.#freeNumber(), chord: new SessionChord() }
       this.#physical.set(gamepad.index, known)
       const state = readGamepad(gamepad)
+      known.wasPressed ||= state.buttons !== 0
       if (hasChord) state.buttons = known.chord.filter(state.buttons, clock.nowMs())
       states.set(known.pad, state)
     }
@@ -174,10 +182,20 @@ export class Gamepads {
   }
 }
 
-/** Pads of this device. Pages without HTTPS are shown none by some browsers, whatever their types say. */
-export function physicalGamepads(): readonly (Gamepad | null)[] {
+/** Pads of this device, as the browser reads them. Pages without HTTPS are shown none by some browsers. */
+export function rawGamepads(): Gamepad[] {
   // Older Chromiums return a list that is no array.
-  return 'getGamepads' in navigator ? [...navigator.getGamepads()] : []
+  return 'getGamepads' in navigator ? [...navigator.getGamepads()].filter((gamepad) => gamepad !== null) : []
+}
+
+/** The same, and those that the player has set up as standard gamepads. */
+export function physicalGamepads(): BrowserGamepad[] {
+  return rawGamepads().map((gamepad) => {
+    const setup = setupOf(gamepad.id)
+    if (setup === undefined) return gamepad
+    const { index, connected, vibrationActuator } = gamepad
+    return { index, connected, vibrationActuator, ...applySetup(setup, gamepad) }
+  })
 }
 
 function merge(a: GamepadState, b: GamepadState): GamepadState {

@@ -33,6 +33,7 @@ export interface InputCaptureOptions {
   onCopy: () => void
   /** A shortcut of the page was pressed (with Ctrl+Alt); true = handled. */
   onShortcut: (letter: string) => boolean
+  onMenuKey: () => void
   labels: KeyLabels
   /** Offers a key to the keyboard's gamepad, also while nothing is captured; true = taken. */
   onGamepadKey: (code: string, pressed: boolean) => boolean
@@ -40,6 +41,9 @@ export interface InputCaptureOptions {
 
 export type ReleaseReason = 'blur' | 'hidden' | 'pointer-lock' | 'fullscreen'
 
+export const MENU_KEY = 'F10'
+/** As evdev codes. */
+const LEFT_CTRL_ALT = [29, 56]
 /** These need the focus, and all keys. */
 const FIELDS = 'input[type="text"], select, dialog'
 
@@ -169,11 +173,24 @@ export class InputCapture {
 
   #takesKey(event: KeyboardEvent, pressed: boolean): boolean {
     const { onShortcut, labels } = this.#options
-    if (event.ctrlKey && event.altKey && pressed && onShortcut(labels.letterOf(event))) return true
+    if (this.#isMenuKey(event, pressed)) return true
+    if (pressed && this.#hasCtrlAlt(event) && onShortcut(labels.letterOf(event))) return true
     if (this.#isForGamepad(event, pressed)) return true
     if (!this.#engaged || this.#isForControl(event)) return false
     // The browser tells what is pasted only where the key is left to it.
     return !this.#pastes(event, pressed) && this.#keyboard.stroke(event, pressed)
+  }
+
+  /** With a modifier it stays the game's, as DOSBox's Ctrl+F10. Its release does too, in case it was pressed with one. */
+  #isMenuKey({ code, repeat, ctrlKey, altKey, shiftKey, metaKey }: KeyboardEvent, pressed: boolean): boolean {
+    if (code !== MENU_KEY || !pressed || ctrlKey || altKey || shiftKey || metaKey) return false
+    if (!repeat) this.#options.onMenuKey()
+    return true
+  }
+
+  /** Chromium on Windows reports the left Ctrl and Alt as AltGr if they type a character, such as @ on a German Q. */
+  #hasCtrlAlt({ ctrlKey, altKey }: KeyboardEvent): boolean {
+    return (ctrlKey && altKey) || LEFT_CTRL_ALT.every((code) => this.#options.sender.held.has(code))
   }
 
   #isForGamepad(event: KeyboardEvent, pressed: boolean): boolean {

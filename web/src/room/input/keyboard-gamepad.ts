@@ -52,10 +52,12 @@ export function keyboardUse(
 
 export class KeyboardGamepad {
   readonly #output: VirtualGamepad
+  readonly #keys: () => KeyBindings
   readonly #down = new Set<string>()
 
-  constructor(output: VirtualGamepad) {
+  constructor(output: VirtualGamepad, keys: () => KeyBindings = () => GAMEPAD_KEYS) {
     this.#output = output
+    this.#keys = keys
   }
 
   plugIn(): void {
@@ -64,7 +66,7 @@ export class KeyboardGamepad {
 
   /** False if the key is not one of the gamepad's. The first press plugs the gamepad in. */
   press(code: string): boolean {
-    if (![...Object.values(GAMEPAD_KEYS), ...STICK_KEYS.flat()].includes(code)) return false
+    if (![...Object.values(this.#keys()), ...STICK_KEYS.flat()].includes(code)) return false
     this.plugIn()
     this.#down.add(code)
     this.#update()
@@ -83,10 +85,13 @@ export class KeyboardGamepad {
   }
 
   #update(): void {
-    const controls = Object.keys(GAMEPAD_KEYS) as Control[]
-    this.#output.hold([...this.#down].flatMap((code) => controls.filter((control) => GAMEPAD_KEYS[control] === code)))
+    const keys = this.#keys()
+    const controls = Object.keys(keys) as Control[]
+    this.#output.hold([...this.#down].flatMap((code) => controls.filter((control) => keys[control] === code)))
+    // A key that the player has given to a button no longer moves a stick.
+    const tilts = (code: string): number => Number(this.#down.has(code) && !Object.values(keys).includes(code))
     for (const stick of [0, 1] as const) {
-      const [up = 0, left = 0, down = 0, right = 0] = STICK_KEYS[stick].map((code) => Number(this.#down.has(code)))
+      const [up = 0, left = 0, down = 0, right = 0] = STICK_KEYS[stick].map(tilts)
       this.#output.tilt(stick, right - left, down - up)
     }
   }

@@ -43,7 +43,7 @@ export class SharedClipboard {
     this.question = el(
       'div',
       { class: 'ask', attributes: { hidden: '' } },
-      el('span', { text: 'Copy and paste between this device and the room?' }),
+      el('span', { text: 'Copy and paste between this device and the room? You can also answer under F10, Settings.' }),
       button('Share the clipboard', () => this.share(true), { class: 'button small primary' }),
       button('No', () => this.share(false), { class: 'button small' }),
     )

@@ -16,6 +16,10 @@ export function mayBeComputer(system: string): boolean {
   return entryOf(system)?.isComputer ?? true
 }
 
+export function isConsole(system: string | undefined): boolean {
+  return system !== undefined && !mayBeComputer(system)
+}
+
 export function labelled(labels: GamepadLabels): [control: Control, label: string][] {
   return Object.entries(labels) as [Control, string][]
 }

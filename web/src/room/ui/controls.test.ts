@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { KeyLabels } from '../input/key-labels.ts'
+import { GAMEPAD_KEYS } from '../input/keyboard-gamepad.ts'
 import { controlSections, type ControlsInput, keyRows } from './controls.ts'
 
 const GERMAN_NES: ControlsInput = {
@@ -10,7 +11,7 @@ const GERMAN_NES: ControlsInput = {
   hasKeys: true,
   isTouchDevice: false,
   hasGamepad: false,
-  isInLibrary: true,
+  keys: GAMEPAD_KEYS,
   labelOf: (code) => new KeyLabels('de').labelOf(code),
 }
 

@@ -3,17 +3,19 @@
 
 import type { GamepadLabels } from '@nestri/protocol'
 import type { Control } from '../input/gamepad-layout.ts'
-import { GAMEPAD_KEYS, type KeyboardUse, RETROARCH_KEYS, STICK_KEYS } from '../input/keyboard-gamepad.ts'
+import { type KeyBindings, type KeyboardUse, RETROARCH_KEYS, STICK_KEYS } from '../input/keyboard-gamepad.ts'
 import { gamepadOf, labelled, rightDpadLabels } from '../input/system-gamepads.ts'
 
 export interface ControlsInput {
   system: string | undefined
   keyboard: KeyboardUse
+  /** Of the keyboard's gamepad. */
+  keys: KeyBindings
   hasKeys: boolean
   isTouchDevice: boolean
+  /** A remote has no Ctrl and no Alt. */
+  isTv?: boolean
   hasGamepad: boolean
-  /** Whether there is a session menu. */
-  isInLibrary: boolean
   labelOf: (code: string) => string
 }
 
@@ -49,9 +51,9 @@ const PLACES: GamepadLabels = {
 }
 
 /** The keys of the game's gamepad. Empty if the game reads the keyboard itself. */
-export function keyRows({ system, keyboard, labelOf }: ControlsInput): ControlRow[] {
+export function keyRows({ system, keyboard, keys: own, labelOf }: ControlsInput): ControlRow[] {
   if (!keyboard.isGamepad && system === undefined) return []
-  const keys = keyboard.isGamepad ? GAMEPAD_KEYS : RETROARCH_KEYS
+  const keys = keyboard.isGamepad ? own : RETROARCH_KEYS
   const keysOf = (...controls: Control[]): string[] => controls.flatMap((control) => keys[control] ?? []).map(labelOf)
   const sticks = STICK_KEYS.slice(0, keyboard.isGamepad ? gamepadOf(system).sticks : 0)
   const rows: ControlRow[] = [
@@ -63,6 +65,7 @@ export function keyRows({ system, keyboard, labelOf }: ControlsInput): ControlRo
 }
 
 export function controlSections(input: ControlsInput): ControlSection[] {
+  if (input.isTv === true) return [gamepadSection(input), keyboardSection(input)]
   if (!input.isTouchDevice)
     return [keyboardSection(input), gamepadSection(input), { title: 'Ctrl+Alt and', rows: SHORTCUTS }]
   return [gamepadSection(input), ...(input.hasKeys ? [{ title: 'On the video', rows: GESTURES }] : [])]
@@ -71,14 +74,14 @@ export function controlSections(input: ControlsInput): ControlSection[] {
 function keyboardSection(input: ControlsInput): ControlSection {
   const { system, hasKeys, keyboard } = input
   const menu: ControlRow[] = system !== undefined && hasKeys ? [['Emulator menu', 'F1']] : []
-  const section = { title: 'Keyboard', rows: [...keyRows(input), ...menu] }
+  const section = { title: 'Keyboard', rows: [...keyRows(input), ['This menu', 'F10'] as const, ...menu] }
   if (keyboard.isGamepad) return section
   if (system === undefined) return { ...section, note: 'The game has its own keys. Look for them in its settings.' }
   const sticks = gamepadOf(system).sticks > 0 ? ' For sticks and triggers, use the keyboard as a gamepad.' : ''
   return { ...section, note: `Keys that you have set in the emulator replace these.${sticks}` }
 }
 
-function gamepadSection({ system, hasGamepad, isTouchDevice, isInLibrary, hasKeys }: ControlsInput): ControlSection {
+function gamepadSection({ system, hasGamepad, isTouchDevice, hasKeys }: ControlsInput): ControlSection {
   const title = 'Gamepad'
   if (!hasGamepad && !isTouchDevice) return { title, rows: [], note: 'To use a gamepad, press one of its buttons.' }
   const { back, start } = gamepadOf(hasGamepad ? undefined : system).middle
@@ -92,7 +95,7 @@ function gamepadSection({ system, hasGamepad, isTouchDevice, isInLibrary, hasKey
   const physical = { ...buttonsOf(undefined), ...PLACES }
   const buttons = system === undefined ? [] : labelled(buttonsOf(system))
   const rows = [...buttons.map(([control, label]): ControlRow => [label, physical[control] ?? '']), ...menu]
-  if (isInLibrary) rows.push(['Session', 'LB', 'RB', 'Back', 'Start'])
+  rows.push(['This menu', 'LB', 'RB', 'Back', 'Start'])
   return { title, rows, ...(system === undefined && { note: 'The game sees an Xbox gamepad.' }) }
 }
 

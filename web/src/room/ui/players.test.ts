@@ -29,3 +29,12 @@ test('the badge names each gamepad of the page', () => {
   assert.deepEqual([[], [1], [0, 2]].map(playersText), ['Players', 'Player 2', 'Players 1 and 3'])
   assert.equal(playersText([0, 2, 3]), 'Players 1, 3 and 4')
 })
+
+test("a seat beyond the game's players waits, and the owner may give it any number", () => {
+  const seats: SeatInfo[] = [
+    { seat: 0, holder: 'a', connected: true, owner: true, player: 0 },
+    { seat: 1, holder: 'b', connected: true, player: 2 },
+  ]
+  const { own, waits } = rosterOf('b', seats, null)
+  assert.deepEqual([own, waits, rosterOf('a', seats, null).choices], [[], true, [0, 1]])
+})

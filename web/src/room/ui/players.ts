@@ -4,11 +4,26 @@
 import type { SeatInfo, StreamStats } from '@nestri/protocol'
 import { playersOf, viewerName } from '@nestri/protocol/viewer'
 
+/** Players have one of this many colours. */
+const COLOURS = 4
+
+export interface RosterRow {
+  seat: number
+  viewer: string
+  name: string
+  isConnected: boolean
+  /** From 0. Empty if the room does not number its players, or this one waits. */
+  players: number[]
+  /** They have a seat, but further gamepads of others are all of the game's players. */
+  waits: boolean
+}
+
 export interface Roster {
   /** This page's player numbers, from 0. */
   own: number[]
-  /** In the game's order. `players` is empty if the room does not number them. */
-  rows: { seat: number; name: string; players: number[] }[]
+  waits: boolean
+  /** In the game's order. */
+  rows: RosterRow[]
   /** The numbers that this page may give to a seat. Empty if it may not swap. */
   choices: number[]
 }
@@ -19,20 +34,35 @@ export function rosterOf(
   stats: Pick<StreamStats, 'gamepadPlayers'> | null,
 ): Roster {
   const playing = seats.filter(({ screenOnly }) => screenOnly !== true)
-  const rows = playing.flatMap(({ seat, holder, name, connected }) => {
+  const rows = playing.flatMap(({ seat, holder, name, connected: isConnected }) => {
     if (holder === null) return []
-    const known = holder === viewer ? 'You' : (name ?? viewerName(holder))
-    return { seat, name: connected ? known : `${known} (connection lost)`, players: playersOf(holder, seats, stats) }
+    const players = playersOf(holder, seats, stats)
+    const waits = (players[0] ?? 0) >= playing.length
+    const shown = holder === viewer ? 'You' : (name ?? viewerName(holder))
+    return { seat, viewer: holder, name: shown, isConnected, players: waits ? [] : players, waits }
   })
   const leader =
     seats.find(({ owner }) => owner) ?? seats.find(({ holder, inputOnly }) => holder !== null && inputOnly !== true)
   // Only relays that understand a swap send numbers.
   const maySwap = leader?.holder === viewer && playing.length > 1 && rows.some(({ players }) => players.length > 0)
+  const { players: own = [], waits = false } = rows.find((row) => row.viewer === viewer) ?? {}
+  const rank = (row: RosterRow): number => (row.waits ? playing.length : (row.players[0] ?? row.seat))
   return {
-    own: playersOf(viewer, seats, stats),
-    rows: rows.toSorted((a, b) => (a.players[0] ?? a.seat) - (b.players[0] ?? b.seat)),
+    own,
+    waits,
+    rows: rows.toSorted((a, b) => rank(a) - rank(b)),
     choices: maySwap ? playing.map((_, player) => player) : [],
   }
+}
+
+/** Such as `1+3`. */
+export function numbersText(players: readonly number[]): string {
+  return players.map((player) => player + 1).join('+')
+}
+
+/** The value of `data-colour`. */
+export function colourOf([player]: readonly number[]): string {
+  return player === undefined ? '' : String(player % COLOURS)
 }
 
 /** Such as `Player 2` or `Players 1 and 3`. Without numbers it is `Players`. */

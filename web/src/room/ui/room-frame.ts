@@ -17,9 +17,11 @@ export interface FrameState {
   mode: string
   touch: boolean
   /** What has the place beside the video. */
-  panel: 'text' | 'menu' | 'stats' | 'pad' | 'none'
+  panel: 'text' | 'stats' | 'pad' | 'none'
   /** Whether the touch gamepad has sticks. */
   sticks: boolean
+  /** A console draws no pointer, so the page shows its own. */
+  console: boolean
 }
 
 export class RoomFrame {

@@ -10,6 +10,7 @@ import {
   type GameStatus,
   gameMessage,
   isFormatRefusal,
+  isSwitchOff,
   formatWaitStatus,
   SOUND_ONLY,
 } from '@nestri/protocol/viewer'
@@ -94,6 +95,12 @@ const SOON_MS = 3_000
 
 /** What the page shows now. */
 export function screenOf(input: ScreenInput): Screen {
+  const { cause } = input.roomState?.outlook ?? {}
+  // This stays while the page dials again, so that nobody is promised a restart.
+  if (isSwitchOff(cause) && input.connection.kind !== 'refused') {
+    const { heading: title = 'The host has switched off', text = '' } = causeText(cause) ?? {}
+    return screen('ended', { tone: cause === 'off-saving' ? 'busy' : 'calm', title, text })
+  }
   switch (input.connection.kind) {
     case 'refused':
       return refusedScreen(input, input.connection.refusal)

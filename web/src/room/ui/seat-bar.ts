@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// The seat bar: shows who is playing, and has buttons to request, hand over or give up a seat.
+// The seat bar: shows who is playing, offers a seat to a page without one, and shows others' requests for ours.
 
-import type { Borrower, SeatOffer, SeatRequest } from '@nestri/protocol/viewer'
+import type { SeatOffer, SeatRequest } from '@nestri/protocol/viewer'
 import { button, el, setText } from '../../shared/dom.ts'
 
 export interface SeatBarHandlers {
   onAsk(seat: number): void
   onGrant(request: SeatRequest, withKeys: boolean): void
-  /** Undefined if this page cannot do without its seat. */
-  onRelease: ((seat: number) => void) | undefined
-  onLend(borrower: Borrower): void
 }
 
-/** Seat line of the control bar, and the requests that stand above it. */
+/** The line below the video, and the requests that stand above it. */
 export class SeatBar {
   readonly element: HTMLElement
   /** Requests for the holder; over the picture, so that they are seen while the bar is hidden. */
@@ -43,24 +40,12 @@ export class SeatBar {
   }
 
   #actions(offer: SeatOffer): HTMLElement[] {
-    const { ask, mine } = offer
+    const { ask } = offer
     if (ask !== undefined) {
       const text = ask.free ? 'Take the seat' : 'Ask to play'
       return [button(text, () => this.#handlers.onAsk(ask.seat), { class: 'button small primary' })]
     }
-    if (offer.asked) return [el('span', { class: 'seat-note', text: 'Asked' })]
-    const { onRelease } = this.#handlers
-    const lenders = offer.others.map((other) => this.#lender(other))
-    if (mine === undefined || onRelease === undefined) return lenders
-    return [...lenders, button('Give up seat', () => onRelease(mine), { class: 'button small' })]
-  }
-
-  #lender(other: Borrower): HTMLElement {
-    const text = other.lent ? `Take the keys back from ${other.name}` : `Lend ${other.name} the keys`
-    return button(text, () => this.#handlers.onLend(other), {
-      class: 'button small',
-      attributes: { title: 'Keyboard and mouse are in your seat. Gamepads are in every seat.' },
-    })
+    return offer.asked ? [el('span', { class: 'seat-note', text: 'Asked' })] : []
   }
 
   #showRequests(requests: readonly SeatRequest[]): void {

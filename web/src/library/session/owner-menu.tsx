@@ -1,73 +1,84 @@
 // SPDX-License-Identifier: Apache-2.0
-// The owner's menu in a game: who may join, and how to leave.
+// What a session's owner has in the game's menu: who may join, and how to leave.
 
 import type { Role } from '@nestri/protocol'
 import type { SessionView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import type { Question, RoomDialog } from '../../room/visit.ts'
+import type { Question } from '../../room/visit.ts'
 import { restart } from '../data/play.ts'
 import { act } from '../data/portal.ts'
 import { linkTo, store } from '../data/store.ts'
+import type { MenuExtras } from '../menu/game-menu.tsx'
 import { Button, Link, Switch } from '../parts/controls.tsx'
-import { Confirm, Dialog, LinkDialog } from '../parts/dialog.tsx'
-import { KeyboardPicker } from '../parts/keyboard-picker.tsx'
+import { Confirm, LinkDialog } from '../parts/dialog.tsx'
 import { QualityButton } from '../parts/quality-button.tsx'
 import { LOSES_PLACE, progressText } from '../screens/change-game.tsx'
 import { EndButton } from '../screens/game.tsx'
-import { VisitorRows } from './visitor-rows.tsx'
+import { InviteButton, PartyLinkButton } from './invitations.tsx'
+import { RemoveButton, VisitorRows } from './visitor-rows.tsx'
 
-interface MenuProps {
+interface OwnerMenu {
   session: SessionView
   /** Somebody who plays gets no video, and the room does not change its codec for them. */
   offersRestart: boolean
-  hasEmulator: boolean
-  /** Replaces the menu by another dialog. */
-  onOpen: (dialog: RoomDialog | 'phones' | 'emulator') => void
-  onClose: () => void
+  /** Replaces the menu by the code for phones. */
+  onPhones: () => void
 }
 
-export function SessionMenu({ session, offersRestart, hasEmulator, onOpen, onClose }: MenuProps): VNode {
+export function ownerExtras({ session, offersRestart, onPhones }: OwnerMenu): MenuExtras {
+  return {
+    actionsFor: (viewer) => <RemoveButton visitor={session.visitors.find(({ id }) => id === viewer)} />,
+    people: (listed) => <People session={session} listed={listed} onPhones={onPhones} />,
+    quality: (
+      <>
+        <QualityButton />
+        {offersRestart && <RestartButton session={session} />}
+      </>
+    ),
+    quit: (
+      <>
+        <p>
+          {session.isWanted && 'Somebody is waiting for a free place. '}
+          {leavingText(session)} You can continue on any device.
+        </p>
+        <div class="actions even">
+          <Link first class="button" href="./">
+            Library
+          </Link>
+          <EndButton />
+        </div>
+      </>
+    ),
+  }
+}
+
+function People({
+  session,
+  listed,
+  onPhones,
+}: Omit<OwnerMenu, 'offersRestart'> & { listed: readonly string[] }): VNode {
   const [guest, setGuest] = useState<{ role: Role; secret: string } | undefined>(undefined)
   const invite = (role: Role): void => act('guest-link', { role }, ({ secret }) => setGuest({ role, secret }))
+  const makesLinks = store.state?.me.playsOnly === false
   return (
-    <Dialog isWide title={session.title} onClose={onClose}>
-      <Button first kind="primary" onClick={onClose}>
-        Back to the game
-      </Button>
-      <VisitorRows visitors={session.visitors.filter(({ asks }) => asks)} />
+    <>
+      <VisitorRows visitors={session.visitors.filter(({ id }) => !listed.includes(id))} excluded={session.excluded} />
       <div class="actions even">
-        <Link class="button" href="./">
-          Library
-        </Link>
-        <EndButton />
-        {hasEmulator && <Button onClick={() => onOpen('emulator')}>Emulator</Button>}
-        <Button onClick={() => onOpen('controls')}>Controls</Button>
-        <Button onClick={() => onOpen('players')}>Players</Button>
-        <QualityButton />
-        <Button onClick={() => onOpen('phones')}>Phones as gamepads</Button>
-        <KeyboardPicker />
+        <InviteButton session={session} />
+        {makesLinks && <PartyLinkButton />}
+        <Button onClick={onPhones}>Phones as gamepads</Button>
+        {makesLinks && <Button onClick={() => invite('spectator')}>Guest link to watch</Button>}
+        {makesLinks && <Button onClick={() => invite('player')}>Guest link to play</Button>}
       </div>
-      <p>
-        {session.isWanted && 'Somebody is waiting for a free place. '}
-        {leavingText(session)} You can continue on any device.
-      </p>
       <Switch label="Friends can watch" value={session.isOpen} onChange={(isOpen) => act('open', { isOpen })} />
-      <VisitorRows visitors={session.visitors.filter(({ asks }) => !asks)} />
-      {offersRestart && <RestartButton session={session} />}
-      {store.state?.me.playsOnly === false && (
-        <div class="actions even">
-          <Button onClick={() => invite('spectator')}>Guest link to watch</Button>
-          <Button onClick={() => invite('player')}>Guest link to play</Button>
-        </div>
-      )}
       {guest && (
         <LinkDialog title="Guest link" link={linkTo('guest', guest.secret)} onClose={() => setGuest(undefined)}>
           Whoever has it can {guest.role === 'player' ? 'play along, with your saved games and logins' : 'watch'}. It
           ends with this session.
         </LinkDialog>
       )}
-    </Dialog>
+    </>
   )
 }
 

@@ -1,32 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-// The emulator's controls for a session's owner. The game is paused while the dialog is open.
+// The menu's pane Save and load: an emulator's states, and its other controls.
 
-import '../../styles/library-emulator.css'
-import { EMULATOR_PAUSE_MS } from '@nestri/protocol'
 import type { EmulatorCommand, EmulatorStatus } from '@nestri/protocol'
 import type { VNode } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
+import type { EmulatorLink } from '../../room/emulator-link.ts'
 import { notify, portalNowMs } from '../data/store.ts'
 import { Button, Switch } from '../parts/controls.tsx'
 import { Confirm, Dialog } from '../parts/dialog.tsx'
 import { useAnswer } from '../parts/hooks.ts'
 import { earlierStates } from './earlier-states.ts'
-import type { EmulatorLink } from './emulator-link.ts'
 import { PNG_PREFIX, statePicture } from './state-picture.ts'
 
-const UNDO_HINT = 'Undo is under Session, Emulator.'
+const UNDO_HINT = 'Undo is in the menu, under Save and load.'
 /** More than any game has. The count comes from the game. */
 const MAX_DISCS = 16
 const OTHER_VERSION = 'This state is from an earlier version of the game. It may crash the game, or damage its save.'
 const ASK_AFTER_MS = 10 * 60_000
 
-/** With `done`, the dialog closes and says that. */
+/** With `done`, the menu closes and says that. */
 type Run = (command: EmulatorCommand, done?: string) => void
 
-export function EmulatorDialog({ link, onClose }: { link: EmulatorLink; onClose: () => void }): VNode {
+export function States({ link, onClose }: { link: EmulatorLink; onClose: () => void }): VNode {
   const [status, setStatus] = useState<EmulatorStatus | 'none'>()
-  // A second press would make the first one impossible to undo.
-  const isBusy = useRef(false)
   const run = async (command: EmulatorCommand, done?: string): Promise<void> => {
     const answer = await link.ask(command)
     if (answer.problem !== undefined) return notify(`That did not work: ${answer.problem}.`)
@@ -36,46 +32,42 @@ export function EmulatorDialog({ link, onClose }: { link: EmulatorLink; onClose:
     notify(done)
   }
   const start: Run = (command, done) => {
-    if (isBusy.current) return
-    isBusy.current = true
-    void run(command, done).then(() => (isBusy.current = false))
+    // A second press would make the first one impossible to undo.
+    if (link.isBusy) return
+    link.isBusy = true
+    void run(command, done).then(() => (link.isBusy = false))
   }
-  usePause(link, isBusy)
   useEffect(() => void run({ action: 'status' }), [])
   return (
-    <Dialog isWide title="Emulator" onClose={onClose}>
-      <Button first kind="primary" onClick={onClose}>
-        Back to the game
-      </Button>
+    <>
       {status === 'none' && <p>The emulator runs no game that has states.</p>}
       {typeof status === 'object' && <Controls link={link} status={status} run={start} />}
       <Button onClick={() => start({ action: 'menu' }, "The same button closes RetroArch's menu.")}>
         RetroArch's menu
       </Button>
-    </Dialog>
+    </>
   )
-}
-
-function usePause(link: EmulatorLink, isBusy: { current: boolean }): void {
-  useEffect(() => {
-    const setPaused = (isOn: boolean): void => void link.ask({ action: 'pause', isOn })
-    setPaused(true)
-    // A change of disc lets the game run, and closes the dialog.
-    const timer = setInterval(() => isBusy.current || setPaused(true), EMULATOR_PAUSE_MS / 3)
-    return () => {
-      clearInterval(timer)
-      setPaused(false)
-    }
-  }, [])
 }
 
 function Controls({ link, status, run }: { link: EmulatorLink; status: EmulatorStatus; run: Run }): VNode {
   const { savedAtUnixMs, undoAtUnixMs, romChangedAtUnixMs = -1, isFastForward, discs, disc } = status
+  // The focus starts on the first empty slot, or else on the oldest, so that saving takes one more press.
+  const times = savedAtUnixMs.map((atUnixMs) => atUnixMs ?? 0)
+  const nextSlot = times.indexOf(Math.min(...times))
+  useLayoutEffect(() => document.querySelector<HTMLElement>('.state-slots [data-first]')?.focus(), [])
   return (
     <>
       <ul class="state-slots">
         {savedAtUnixMs.map((atUnixMs, slot) => (
-          <Slot key={slot} link={link} slot={slot} atUnixMs={atUnixMs} changedAtUnixMs={romChangedAtUnixMs} run={run} />
+          <Slot
+            key={slot}
+            link={link}
+            slot={slot}
+            atUnixMs={atUnixMs}
+            changedAtUnixMs={romChangedAtUnixMs}
+            isFirst={slot === nextSlot}
+            run={run}
+          />
         ))}
       </ul>
       <p>Loading a state also takes back what the game has saved since.</p>
@@ -141,11 +133,12 @@ interface SlotProps {
   slot: number
   atUnixMs: number | null
   changedAtUnixMs: number
+  isFirst: boolean
   run: Run
 }
 
-function Slot({ link, slot, atUnixMs, changedAtUnixMs, run }: SlotProps): VNode {
-  const name = `State ${slot + 1}`
+function Slot({ link, slot, atUnixMs, changedAtUnixMs, isFirst, run }: SlotProps): VNode {
+  const name = `Slot ${slot + 1}`
   const { value } = useAnswer(
     async () => (atUnixMs === null ? {} : await link.ask({ action: 'picture', slot })),
     atUnixMs,
@@ -168,7 +161,7 @@ function Slot({ link, slot, atUnixMs, changedAtUnixMs, run }: SlotProps): VNode 
         <strong>{name}</strong> {atUnixMs === null ? 'Empty' : timeText(atUnixMs)}
       </p>
       <div class="actions even">
-        <Button label={`Save ${name}`} onClick={atUnixMs === null ? save : () => setAsking(true)}>
+        <Button label={`Save ${name}`} first={isFirst} onClick={atUnixMs === null ? save : () => setAsking(true)}>
           Save
         </Button>
         {atUnixMs !== null && <Load name={name} isOutdated={atUnixMs <= changedAtUnixMs} onLoad={load} />}

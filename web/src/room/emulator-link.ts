@@ -11,6 +11,8 @@ export type Answer = Omit<EmulatorAnswer, 'type' | 'id'>
 export class EmulatorLink {
   /** False for other games, and with a runner or relay of an earlier release. */
   hasControls = false
+  /** Set during a change that a second press, or a renewed pause, would spoil. */
+  isBusy = false
   readonly #send: (message: ViewerMessage) => boolean
   readonly #waiting = new Map<number, (answer: Answer) => void>()
   #lastId = 0
