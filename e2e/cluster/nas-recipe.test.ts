@@ -236,7 +236,7 @@ step('the other one yields to somebody who lacks CPU', async () => {
 step('a home that the host deletes leaves no file in its retained volume', async () => {
   const folder = await homeFolder('bo')
   assert.notDeepEqual(await readdir(folder), [])
-  await click(host, 'Host', 'Homes')
+  await click(host, 'Host', 'Saved games')
   await click(host, 'Delete bo', 'Delete')
   const isNamed = async () => /volumes +deleted homes have left empty volumes/.test(await shell(commands.at(-1)))
   await until('the empty volume in the status', isNamed)

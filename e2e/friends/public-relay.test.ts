@@ -11,6 +11,7 @@ import { waitFor } from '@nestri/runtime'
 import { descendants, inboundStats, NODE, PROCESS } from '../support/index.ts'
 import { hasVideo, mediaPath, plays, roomFile, startRelay, startRoom, visit } from './support/friend.ts'
 import { Lab } from './support/lab.ts'
+import { inGameMenu } from '../support/game-menu.ts'
 
 /** The flood adds 84 to 101 MiB to the relay, and about 200 MiB without the launcher's V8 flags. */
 const MAX_FLOOD_GROWTH_MIB = 128
@@ -32,8 +33,8 @@ test('a friend plays through a public relay, by UDP or by TCP 443 alone, until t
   const { offer } = await mediaPath(first)
   assert.doesNotMatch(offer, /11\.0\.0\.3|100\.64\.|192\.168\./, "the home's addresses are hidden")
   // A closed tab may not get to say goodbye, and its seat would be kept for 30 s.
-  await first.getByText('Give up seat').dispatchEvent('click')
-  await first.getByText('Give up seat').waitFor({ state: 'hidden' })
+  await inGameMenu(first, 'Players', 'Just watch')
+  await first.locator('.seat[data-mine="false"]').waitFor({ state: 'attached' })
   await first.close()
 
   const added = await lab.nestri(lab.home, ['link', 'add', 'ada']).says(/ada +plays +(\S+)/)
@@ -62,10 +63,8 @@ test("links survive restarts of room and relay, also a player's invitation, and 
   const host = await hasVideo(await visit(browser, before.own))
   await host.setViewportSize({ width: 1000, height: 800 })
   await host.context().grantPermissions(['clipboard-read', 'clipboard-write'])
-  await host.mouse.move(500, 700)
-  await host.getByRole('button', { name: 'More' }).click()
-  await host.getByRole('button', { name: 'Copy a link to watch' }).click()
-  await host.getByRole('img', { name: 'QR code of the link to watch' }).waitFor()
+  await inGameMenu(host, 'Players', 'Link to watch', 'Copy link')
+  await host.getByRole('img', { name: 'QR code of the link' }).waitFor()
   const invitation = await host.evaluate(async () => await navigator.clipboard.readText())
   assert.ok(invitation.length <= 80 && invitation !== before.own, invitation)
   await host.close()

@@ -42,8 +42,8 @@ test('a state is saved, loaded and undone, and another device continues', TIMEOU
 
 test("the page asks before it loads a state of the ROM's earlier version", TIMEOUT, async () => {
   await play(page, blocks)
-  await inMenu(page, 'Emulator', 'Save State 4')
-  await sees(page, /^State 4 \d+:\d\d/)
+  await inMenu(page, 'Save and load', 'Save Slot 4')
+  await sees(page, /^Slot 4 \d+:\d\d/)
   await command(page, 'end', {})
   await until('the end of the room', async () => (await site.countRooms()) === 0)
   const file = join(site.home, 'roms', EMULATOR_GAMES.blocks)
@@ -51,10 +51,10 @@ test("the page asks before it loads a state of the ROM's earlier version", TIMEO
   const rom = await readFile(file)
   await writeFile(file, rom.fill(1, rom.length - 1))
   await play(page, blocks, false)
-  await inMenu(page, 'Emulator', 'Load State 4')
+  await inMenu(page, 'Save and load', 'Load Slot 4')
   await sees(page, 'This state is from an earlier version of the game.')
-  await page.getByRole('dialog', { name: 'Load State 4?' }).getByRole('button', { name: 'Load' }).click()
-  await sees(page, 'State 4 is loaded.')
+  await page.getByRole('dialog', { name: 'Load Slot 4?' }).getByRole('button', { name: 'Load' }).click()
+  await sees(page, 'Slot 4 is loaded.')
 })
 
 test('the disc of a two-disc game is changed', TIMEOUT, async () => await changesDisc(page, discs))
@@ -68,7 +68,7 @@ test('fast-forward makes the game faster', TIMEOUT, async () => {
     return ((await restingBlocks(page)).red.x - before.red.x + 256) % 256
   }
   const usual = await distance()
-  await inMenu(page, 'Emulator')
+  await inMenu(page, 'Save and load')
   await page.getByRole('switch', { name: 'Fast-forward' }).click()
   await page.getByRole('switch', { name: 'Fast-forward', checked: true }).waitFor()
   await click(page, 'Back to the game')

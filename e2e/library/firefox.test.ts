@@ -77,7 +77,7 @@ test('an accepted friend joins the running game as player 2, and its owner plays
   await sees(host, 'Ada asks to play along')
   await inMenu(host)
   await host.getByRole('dialog').getByRole('button', { name: 'Let them play' }).click()
-  await click(host, 'Back to the game')
+  await click(host, 'Resume')
   await isPlayer(ada, 2)
   assert.deepEqual(await movedByKey(ada), ['green'])
   assert.deepEqual(await movedByKey(host), ['red'])

@@ -34,6 +34,7 @@ import { inspectOnPhones, isPlayer } from '../support/library/phones.ts'
 import { showsPosition, walk } from '../support/library/power-cut-journey.ts'
 import { play } from '../support/library/rom-play.ts'
 import { gameObject, MARKUP, SMALL_ROOM } from '../support/library/site.ts'
+import { inGameMenu } from '../support/game-menu.ts'
 
 const TIMEOUT = { timeout: 400_000 }
 const MESSAGE = `New disk, back at nine. ${MARKUP}`
@@ -73,7 +74,7 @@ test('closing tells the queue, and everybody in a game sees the countdown', TIME
   const { code } = await command(bo, 'phone-code', {})
   phone = (await openAs(site.browser, PROFILES.iPhone, urlOf(bo, `?scan#guest=${code}`))).page
   await isPlayer(phone, 2)
-  await ada.locator('button[aria-label^="Full screen"]').dispatchEvent('click')
+  await inGameMenu(ada, 'Settings', 'Full screen')
   await ada.waitForFunction(() => document.fullscreenElement !== null)
 
   await click(host, 'Host')

@@ -82,7 +82,7 @@ test('Edit says what more seats do', TIMEOUT, async () => {
   await scene.idOf('Kart')
   await page.goto(urlOf(page))
   await page.locator('.tile', { hasText: 'Kart' }).first().click()
-  await click(page, /^Edit/)
+  await click(page, 'More', /^Edit/)
   await sees(page, 'plug in its multitap')
   await inspect(page, 'edit-seats')
 })

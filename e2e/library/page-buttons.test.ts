@@ -8,9 +8,10 @@ import { PROFILES } from '../support/browser-profiles.ts'
 import { LONG } from '../support/config.ts'
 import { click, control, until } from '../support/library/pages.ts'
 import { phoneScene } from '../support/library/phone-scene.ts'
+import { inGameMenu } from '../support/game-menu.ts'
 
 /** These change what the page offers, so they are pressed last. */
-const LAST = /^(End session|Give up seat|Gamepad on the screen|Phones as gamepads|Show or hide the controls)$/
+const LAST = /^(End session|Just watch|Gamepad on the screen|Phones as gamepads|Create link)$/
 
 /** The buttons that can be pressed now. Names lose the setting, number or guest that they show. */
 async function buttonsOf(page: Page): Promise<Map<string, Locator>> {
@@ -19,25 +20,21 @@ async function buttonsOf(page: Page): Promise<Map<string, Locator>> {
   // The choices of a list are all alike, so its first stands for them.
   const buttons = scope.locator('button:enabled:visible:not(.options button ~ button)')
   const names = await buttons.evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent))
-  const plain = (name: string): string =>
-    name
-      .replace(/(:| \(|(?<=^Player|^Remove) ).*/, '')
-      .replace('Leave full', 'Full')
-      .replace('Unmute', 'Mute')
+  const plain = (name: string): string => name.replace(/(:| \(|(?<=^Player|^Remove) ).*/, '')
   return new Map(names.map((name, i) => [plain(name), buttons.nth(i)]))
 }
 
-/** Closes dialogs and panels, and shows the bars. */
-async function backToBars(page: Page): Promise<void> {
-  await until('the bars', async () => {
+/** Closes dialogs and panels, and opens the menu's first level. */
+async function backToMenu(page: Page): Promise<void> {
+  await until('the game', async () => {
     if ((await page.locator('dialog[open]').count()) > 0) await page.keyboard.press('Escape')
-    const open = page.locator('[aria-pressed=true]:is([aria-label=Fn], [title=More], [title^=Stat], [title^=Type])')
-    await open.evaluateAll((all: HTMLElement[]) => all[0]?.click())
-    if (await page.locator('[data-arranging=true]').isVisible()) await click(page, 'Done')
-    if (await page.evaluate('nestri.engaged')) await page.keyboard.press('Control+Alt+KeyQ')
-    const isFree = await page.locator('.card:visible, [data-touch=true] .bar:visible').isVisible()
-    return isFree && (await page.locator('dialog[open]').or(open).count()) === 0
+    else if (await page.locator('[aria-pressed=true][aria-label=Fn]').isVisible()) await click(page, 'Fn')
+    else if (await page.locator('.text-box').isVisible()) await click(page, 'Close')
+    else if (await page.locator('[data-arranging=true]').isVisible()) await click(page, 'Done')
+    else return true
+    return false
   })
+  await inGameMenu(page)
 }
 
 describe('every button in a game works', { skip: !LONG && 'it runs in npm run verify:long' }, () => {
@@ -48,7 +45,7 @@ describe('every button in a game works', { skip: !LONG && 'it runs in npm run ve
       const page = await scene.play(PROFILES[name], /Name your/)
       const isTouch = PROFILES[name].options.hasTouch === true
       const follow = async (...path: string[]): Promise<void> => {
-        await backToBars(page)
+        await backToMenu(page)
         for (const step of path) {
           const button = await until(path.join(' → '), async () => (await buttonsOf(page)).get(step), 10_000)
           await (isTouch ? button.tap() : button.click())
@@ -67,15 +64,14 @@ describe('every button in a game works', { skip: !LONG && 'it runs in npm run ve
       }
       const pressed = paths.map((path) => path.at(-1))
       t.diagnostic(pressed.join(', '))
-      for (const deep of ['F12', 'Save a screenshot', 'Swap players', 'Friends can watch'])
+      for (const deep of ['F12', 'Save a screenshot', 'You as player 2', 'Friends can watch'])
         assert.ok(pressed.includes(deep), deep)
 
-      if (isTouch) await follow('Gamepad on the screen')
-      await (isTouch ? follow('Player', 'Give up seat', 'Done') : follow('Give up seat'))
-      await click(page, 'Take the seat')
-      await follow('Session', 'Phones as gamepads', 'Somebody also plays on this screen', 'Back to the game')
-      await page.evaluate(() => dispatchEvent(new Event('nestri-menu')))
-      await click(page, 'End session', 'End session')
+      if (isTouch) await follow('Controls', 'Gamepad on the screen')
+      await follow('Players', 'Just watch')
+      await follow('Players', 'Take the seat')
+      await follow('Players', 'Phones as gamepads', 'Somebody also plays on this screen', 'Back to the game')
+      await inGameMenu(page, 'Quit', 'End session', 'End session')
       await control(page, /Name your/).waitFor()
     })
 })

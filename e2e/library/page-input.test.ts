@@ -8,10 +8,11 @@ import { PROFILES } from '../support/browser-profiles.ts'
 import { LONG } from '../support/config.ts'
 import { look } from '../support/game-picture.ts'
 import { plugInGamepad, pressGamepad, tiltGamepad } from '../support/gamepad.ts'
-import { click, command, control, PAD, showsGame, tap, until } from '../support/library/pages.ts'
+import { click, command, control, PAD, sees, showsGame, tap, until } from '../support/library/pages.ts'
 import { LAPTOP, phoneScene } from '../support/library/phone-scene.ts'
 import { thumbsOn } from '../support/touch-gamepad.ts'
 import { blocksMovedBy, blocksOf, restingBlocks } from '../support/library/two-blocks.ts'
+import { inGameMenu } from '../support/game-menu.ts'
 
 const long = { skip: !LONG && 'it runs in npm run verify:long' }
 
@@ -56,9 +57,9 @@ describe('input on the page', () => {
 
     await page.evaluate(plugInGamepad)
     for (const button of PAD.menu) await pressGamepad(page, button, true)
-    await control(page, 'Back to the game').waitFor()
+    await control(page, 'Resume').waitFor()
     for (const button of PAD.menu) await pressGamepad(page, button, false)
-    await click(page, 'Back to the game')
+    await click(page, 'Resume')
     await tiltGamepad(page, 1, 1)
     await redMoves(page, 0, 1)
   })
@@ -74,9 +75,8 @@ describe('input on the page', () => {
         return ['red', 'green', 'blue'].filter((_, i) => (channels[i] ?? 0) > 120).join()
       }
       await until('the question', async () => (await colour()) === 'blue')
-      if (name === 'iPad') await press('Show or hide the controls')
-      if (name === 'tv2023') await page.evaluate(() => document.exitPointerLock())
-      await press(/^Type or paste text/, 'Ctrl')
+      await (name === 'tv2023' ? inGameMenu(page) : press('Menu'))
+      await press('Controls', 'Type or paste text', 'Ctrl')
       // Ctrl+U erases the offered name, and the program binds F2 to a space.
       await page.keyboard.insertText('u')
       await page.keyboard.insertText('AdaLoxx')
@@ -94,13 +94,12 @@ describe('input on the page', () => {
       await blocksMovedBy(owner, key(friend, 'ArrowRight')),
     ]
     assert.deepEqual(await moved(), [['red'], ['green']])
-    await owner.keyboard.press('Control+Alt+KeyQ')
-    await click(owner, /^Lend/, 'Play on')
+    await inGameMenu(owner, 'Players', /^Lend/, 'Back to the game')
     await friend.locator('.stage').click({ position: { x: 20, y: 200 } })
     await engaged(friend)
     assert.deepEqual(await moved(), [['red'], ['green']])
     await owner.keyboard.press('Control+Alt+KeyQ')
-    await click(owner, 'Player 1', 'Swap players', 'Done')
+    await click(owner, 'Player 1', 'You as player 2', 'Back to the game')
     await friend.getByText('Player 1', { exact: true }).waitFor({ state: 'attached' })
     await engaged(owner)
     assert.deepEqual(await moved(), [['green'], ['red']])
@@ -110,10 +109,11 @@ describe('input on the page', () => {
     const french = { options: { ...LAPTOP.options, locale: 'fr-FR' }, lacks: ['Navigator.prototype.keyboard'] }
     const page = await scene.play(french, /Two Blocks/)
     await page.dispatchEvent('.stage', 'keydown', { code: 'KeyA', key: 'q', ctrlKey: true, altKey: true })
-    await click(page, 'Show controls')
-    assert.match(await page.getByRole('dialog').innerText(), /\bB\s+W\s+A\s+X\b/)
+    await sees(page, 'Click the game to play')
+    await inGameMenu(page, 'Controls')
+    assert.match(await page.getByRole('dialog').last().innerText(), /\bB\s+W\s+A\s+X\b/)
     await page.getByRole('switch', { name: 'Use the keyboard as a gamepad' }).click()
-    await click(page, 'Done')
+    await click(page, 'Back to the game')
     await engaged(page)
     assert.deepEqual(await blocksMovedBy(page, key(page, 'ArrowLeft')), ['red'])
 

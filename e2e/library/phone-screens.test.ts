@@ -10,6 +10,7 @@ import { click, command, control, sees, showsGame } from '../support/library/pag
 import { phoneProblems } from '../support/library/phone-layout.ts'
 import { phoneScene } from '../support/library/phone-scene.ts'
 import { thumbsOn } from '../support/touch-gamepad.ts'
+import { inDialog, inGameMenu } from '../support/game-menu.ts'
 
 const { iPhone } = PROFILES
 const SMALL_SCREEN = { options: { viewport: { width: 320, height: 240 } }, lacks: [] }
@@ -28,34 +29,36 @@ describe('on a phone, nothing overlaps or lies outside', { skip: !LONG && 'it ru
   test('in a ROM, with its panels and dialogs', async () => {
     const page = await scene.play(iPhone, /Two Blocks/)
     await check(page, 'rom')
-    await page.locator('.grip').dispatchEvent('click')
-    await check(page, 'rom-bars')
+    await check(page, 'menu', 'Menu')
+    await check(page, 'menu-states', 'Save and load')
+    await check(page, 'menu-controls', 'Back', 'Controls')
     await check(page, 'rom-keys', 'Type or paste text')
     await check(page, 'rom-function-keys', 'Fn')
-    await check(page, 'rom-statistics', 'Close', 'Statistics')
-    await check(page, 'rom-more', 'More')
-    await check(page, 'rom-arrange', 'Arrange the gamepad')
-    await check(page, 'rom-controls', 'Done', 'Show controls')
-    await check(page, 'rom-no-gamepad', 'Done', 'Gamepad on the screen')
-    await check(page, 'session', 'Session')
+    await check(page, 'menu-settings', 'Close', 'Menu', 'Settings')
     await check(page, 'session-quality', /^Quality/)
-    await page.keyboard.press('Escape')
+    await inDialog(page, 'Done', 'Statistics')
+    await check(page, 'rom-statistics')
+    await check(page, 'rom-arrange', 'Menu', 'Controls', 'Arrange the gamepad')
+    await click(page, 'Done')
+    await inGameMenu(page, 'Controls', 'Gamepad on the screen')
+    await check(page, 'rom-no-gamepad', 'Back to the game')
+    await check(page, 'menu-players', 'Menu', 'Players')
     await check(page, 'session-link', 'Guest link to play')
-    await page.keyboard.press('Escape')
+    await check(page, 'party-link', 'Done', 'Party link')
+    await check(page, 'menu-quit', 'Cancel', 'Back', 'Quit')
     await check(page, 'session-end', /^End/)
-    await page.keyboard.press('Escape')
-    await check(page, 'session-phones', 'Phones as gamepads')
+    await check(page, 'session-phones', 'Cancel', 'Back', 'Players', 'Phones as gamepads')
   })
 
   test('in a game with a whole gamepad, and a friend', async () => {
     const page = await scene.play(iPhone, /Name your/)
-    await check(page, 'game', 'Full screen')
+    await check(page, 'game')
     await command(page, 'open', { isOpen: true })
     const friend = await scene.signIn(iPhone, 'Maximiliane Musterfrau')
     await click(friend, /^Watch/)
     await showsGame(friend)
     await check(friend, 'friend-watches')
-    await check(friend, 'friend-session', 'Session')
+    await check(friend, 'friend-session', 'Menu', 'Players')
     await click(friend, /^Ask/)
     await sees(page, 'asks to play along')
     await check(page, 'game-request')
@@ -70,19 +73,19 @@ describe('on a phone, nothing overlaps or lies outside', { skip: !LONG && 'it ru
     const phone = await scene.scan(iPhone, tv)
     await control(phone, 'Start').waitFor()
     await check(phone, 'gamepad')
-    await check(phone, 'gamepad-arrange', 'Arrange the gamepad')
+    await check(phone, 'gamepad-arrange', 'Menu', 'Controls', 'Arrange the gamepad')
     const before = await control(phone, 'Up').boundingBox()
     const thumbs = await thumbsOn(phone)
     await thumbs.tilt('Up', 0, -0.4)
     await thumbs.release()
     await phone.reload()
-    await control(phone, 'Arrange the gamepad').tap()
+    await control(phone, 'Up').waitFor()
     assert.equal(
       Math.round((before?.y ?? 0) - ((await control(phone, 'Up').boundingBox())?.y ?? 0)),
       20,
       'a drag is kept',
     )
-    await check(phone, 'gamepad-session', 'Done', 'Session')
+    await check(phone, 'gamepad-session', 'Menu')
   })
 
   test('as a gamepad with sticks', async () => {
@@ -99,11 +102,10 @@ describe('on a phone, nothing overlaps or lies outside', { skip: !LONG && 'it ru
   test('in a window of that size with a mouse', async () => {
     const page = await scene.play({ options: { viewport: { width: 375, height: 550 } }, lacks: [] }, /Name your/)
     await page.keyboard.press('Control+Alt+KeyQ')
-    await click(page, 'More')
     await page.locator('.note:not(:empty)').waitFor({ state: 'detached' })
-    await check(page, 'mouse-more')
-    await click(page, 'More')
     await check(page, 'mouse-free')
+    await click(page, 'Menu', 'Controls')
+    await check(page, 'mouse-controls')
   })
 
   test('in a single room, and when something goes wrong', async () => {
@@ -116,8 +118,8 @@ describe('on a phone, nothing overlaps or lies outside', { skip: !LONG && 'it ru
     await using streamer = await openStreamer(relay, { room: 'demo', env: { RESOLUTION: '480x270' } })
     await control(page, 'Play with sound').waitFor()
     await check(page, 'room-preview')
-    await check(page, 'room-more', 'Play with sound', 'More')
-    await click(page, 'More')
+    await check(page, 'room-players', 'Play with sound', 'Menu', 'Players')
+    await click(page, 'Back to the game')
 
     const { page: other } = await openAs(browser, iPhone, await relay.link('demo', 'player'))
     await click(other, 'Ask to play')

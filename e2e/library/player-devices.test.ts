@@ -80,7 +80,7 @@ describe('an owner and a friend', () => {
   test('a swap holds for an owner on the keyboard, after a reload, and after relay and encoder have died', async () => {
     const phone = await replace(owner, people.owner('touch'))
     await phone.page.locator('.player-badge').click()
-    await click(phone.page, 'Swap players')
+    await click(phone.page, 'You as player 2')
     await sees(friend.page, 'Player 1')
     owner = await replace(phone, people.owner('keyboard'))
     await assertOrder(friend, owner)

@@ -64,19 +64,21 @@ async function closesLayers({ page, choose, back, showsDialogs }: Tv): Promise<v
   for (const how of Object.keys(BACKS) as Back[]) {
     await back(how)
     await showsDialogs('Dot-Man')
-    await choose('End session')
-    await showsDialogs('Dot-Man', 'End Dot-Man?')
+    await choose('Quit', 'End session')
+    await showsDialogs('Dot-Man', 'Quit', 'End Dot-Man?')
+    await back(how)
+    await showsDialogs('Dot-Man', 'Quit')
     await back(how)
     await showsDialogs('Dot-Man')
     await back(how)
     await showsDialogs()
   }
-  for (const name of ['Controls', 'Players', 'Phones as gamepads']) {
+  for (const name of ['Controls', 'Players', 'Settings']) {
     await back('history')
     await choose(control(page.getByRole('dialog'), name))
-    await showsDialogs(name)
+    await showsDialogs('Dot-Man', name)
     assert.deepEqual(await unreachable(page), [], name)
-    await back('history')
+    await choose('Back to the game')
     await showsDialogs()
   }
   await showsGame(page)
@@ -97,6 +99,7 @@ async function reachesEverything(host: Page): Promise<void> {
   for (const [address, buttons] of Object.entries(screens)) {
     await host.goto(urlOf(host, address))
     await host.locator('main section button').first().waitFor()
+    if (address.startsWith('?game')) await click(host, 'More')
     assert.deepEqual(await unreachable(host), [], address)
     for (const name of buttons) {
       await click(host, name)
@@ -164,7 +167,7 @@ test('a remote is enough', async (t) => {
     await showsGame(page)
   })
 
-  await t.test('each kind of Back opens Session and closes one layer', async () => await closesLayers(tv))
+  await t.test('each kind of Back opens the menu and closes one layer', async () => await closesLayers(tv))
 
   await t.test("a keyboard's arrows, Enter and Escape reach the game, and Back did not", async () => {
     const pressed = async (): Promise<string> =>
@@ -176,17 +179,17 @@ test('a remote is enough', async (t) => {
     await showsDialogs()
   })
 
-  await t.test('Session leads to the library, from where Play with phones continues', async () => {
+  await t.test('the menu leads to the library, from where Play with phones continues', async () => {
     await back()
     await inspect(page, 'remote-session', sizes)
     assert.deepEqual(await unreachable(page), [])
-    await choose('Library')
+    await choose('Quit', 'Library')
     await inspect(page, 'remote-continue', sizes)
     await choose('Play with phones')
     await showsDialogs('Phones as gamepads')
     await choose('Back to the game')
     await back()
-    await choose('End session', 'End session')
+    await choose('Quit', 'End session', 'End session')
     await until('no room', async () => (await site.countRooms()) === 0)
     assert.deepEqual(tv.errors, [])
   })

@@ -43,7 +43,7 @@ test('two visitors play at once without an account, a third waits, a fourth is r
   await first.reload()
   await drawsGame(first)
   await first.goBack()
-  await click(first, 'Quit')
+  await click(first, 'Quit', 'Leave')
   await sees(first, 'You can play for 30 minutes.')
   await drawsGame(third)
 

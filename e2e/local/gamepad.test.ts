@@ -118,7 +118,7 @@ describe('two players with a gamepad each', () => {
     ] as const) {
       await to.locator('.seat').getByText('Ask to play').dispatchEvent('click')
       await from.getByRole('button', { name: 'Hand over' }).dispatchEvent('click')
-      await to.getByText('Give up seat').waitFor({ state: 'attached' })
+      await to.locator('.seat[data-mine="true"]').waitFor({ state: 'attached' })
       await pressGamepad(to, button, true)
       await hears(0, event)
     }

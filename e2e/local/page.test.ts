@@ -9,6 +9,7 @@ import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { openBrowser, openPage } from '../support/browser.ts'
 import { openMediaProxies } from '../support/media-proxies.ts'
 import { FULL_RATE, openRelay, openStreamer, type Relay } from '../support/programs.ts'
+import { inDialog, inGameMenu } from '../support/game-menu.ts'
 
 const ROOM = 'page'
 const KEY_W = 17
@@ -255,8 +256,7 @@ describe('the page of a room', () => {
     await shows(page, 'preview')
     await page.mouse.click(640, 360)
     await waitFor(async () => (await seen(page)).engaged, { what: 'captured input', deadlineMs: 5_000 })
-    await page.keyboard.press('Control+Alt+KeyQ')
-    await page.getByRole('button', { name: 'More' }).click()
+    await inGameMenu(page, 'Settings')
     const comes = async (least: number, most: number): Promise<void> => {
       const isIt = async (): Promise<boolean> => {
         const fps = (await relay.room('quality'))?.stats?.framesPerSecond ?? 0
@@ -265,9 +265,9 @@ describe('the page of a room', () => {
       await waitFor(isIt, { what: `${least} to ${most} frames a second`, deadlineMs: 10_000 })
     }
     await comes(38, 65)
-    await page.getByRole('combobox', { name: 'Picture' }).selectOption('sharper')
+    await inDialog(page, /^On a slow/, /^Sharper/)
     await comes(25, 35)
-    await page.getByRole('combobox', { name: 'Picture' }).selectOption('automatic')
+    await inDialog(page, /^On a slow/, 'Automatic')
     await comes(38, 65)
     await page.context().close()
   })
@@ -289,7 +289,8 @@ describe('the page of a room', () => {
       what: 'a press of A',
       deadlineMs: 5_000,
     })
-    await page.getByRole('button', { name: 'Gamepad on the screen' }).tap()
+    await page.getByRole('button', { name: 'Menu' }).tap()
+    await inDialog(page, 'Controls', 'Gamepad on the screen', 'Back to the game')
     await waitFor(async () => (await sent(page)).some(({ type }) => type === 'unplug'), {
       what: 'the hidden pad to be gone for the game',
       deadlineMs: 5_000,

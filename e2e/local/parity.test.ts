@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import { inboundStats, openBrowser, openMediaProxies, openRelay, openRunner } from '../support/index.ts'
+import { inGameMenu } from '../support/game-menu.ts'
 
 const ROOM = 'parity'
 const PAYLOAD_TYPE = { parity: 99, sound: 100, video: 101, retransmission: 102, probe: 127 }
@@ -57,7 +58,7 @@ test('a seated player gets parity only on a lossy line, and Chromium restores pa
   assert.equal((await inboundStats(page))?.pliCount, before?.pliCount)
 
   drops.retransmissions = false
-  await page.getByText('Give up seat').dispatchEvent('click')
+  await inGameMenu(page, 'Players', 'Just watch')
   await decodeFrames(10)
   const withoutSeat = [seen.parity, seen.repeatedSound]
   await decodeFrames(20)

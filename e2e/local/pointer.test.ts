@@ -14,6 +14,7 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from 'p
 import { BROWSER_ARGS, openFirefox } from '../support/browser.ts'
 import { CHROMIUM, LONG, X11_CLOCK } from '../support/config.ts'
 import { openRelay, openRunner, openStreamer, type Relay } from '../support/programs.ts'
+import { inDialog } from '../support/game-menu.ts'
 
 const ROOM = 'pointer'
 const SIZE = { width: 1280, height: 720 }
@@ -201,17 +202,15 @@ describe('a room whose program writes down its events', () => {
     await page.context().close()
   })
 
-  test('after a click on the bar the keyboard belongs to the game again', async () => {
+  test('after the menu the keyboard belongs to the game again', async () => {
     const page = await play('free')
-    const bar = page.locator('.bar')
+    const bar = page.locator('.top')
     assert.equal(await bar.isVisible(), false)
-    await page.getByRole('button', { name: 'Show or hide the controls' }).click()
-    await page.getByRole('button', { name: /mute/i }).click()
+    await page.getByRole('button', { name: 'Menu' }).click()
+    await inDialog(page, 'Settings', 'Sound', 'Higher volume', 'Back to the game')
+    await page.waitForFunction('nestri.engaged')
     await page.keyboard.press('KeyW')
     assert.deepEqual(namesOf(await events(2)), [`KeyPress ${KEY_W}`, `KeyRelease ${KEY_W}`])
-    await page.getByRole('slider', { name: 'Volume' }).click()
-    await page.keyboard.press('KeyW')
-    assert.equal((await events(2)).length, 2)
     await page.mouse.click(640, 300)
     assert.equal((await events(2)).length, 2)
     assert.equal(await bar.isVisible(), false)

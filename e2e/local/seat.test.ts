@@ -9,6 +9,7 @@ import type { Program } from '@nestri/testing'
 import type { Browser, Page } from 'playwright-core'
 import { openBrowser, openPage, SMALL_WINDOW, switchLink } from '../support/browser.ts'
 import { openRelay, openStreamer, type Relay } from '../support/programs.ts'
+import { inDialog, inGameMenu } from '../support/game-menu.ts'
 
 const ROOM = 'seat'
 
@@ -118,10 +119,10 @@ describe('the seat of a player', () => {
     const page = await openPage(browser, link)
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
     await sits(page)
-    await page.getByRole('button', { name: 'More' }).click()
+    await inGameMenu(page, 'Players')
     const links = [link]
     const copiesNew = async (): Promise<boolean> => {
-      await page.getByRole('button', { name: 'Copy a link to play along' }).click()
+      await inDialog(page, 'Link to play along', 'Copy link', 'Done')
       const copied = await page.evaluate(async () => await navigator.clipboard.readText())
       return copied !== '' && !links.includes(copied) && links.push(copied) > 0
     }
@@ -138,7 +139,7 @@ describe('the seat of a player', () => {
     await friend.reload()
     await refusal.waitFor()
     await switchLink(friend, kept)
-    await page.getByRole('button', { name: 'Give up seat' }).click()
+    await inDialog(page, 'Just watch')
     await sits(friend)
     for (const one of [friend, page]) {
       await one.close()

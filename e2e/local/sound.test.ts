@@ -11,6 +11,7 @@ import { chromium, type Page } from 'playwright-core'
 import { BROWSER_ARGS, SMALL_WINDOW } from '../support/browser.ts'
 import { CHROMIUM } from '../support/config.ts'
 import { inboundStats, NODE, openBrowser, openPage, openRelay, openRunner, ROOT, X11_CLOCK } from '../support/index.ts'
+import { inGameMenu } from '../support/game-menu.ts'
 
 const ROOM = 'sound'
 /** A white flash covers the picture; the scene is dark. */
@@ -109,11 +110,9 @@ test("a program in the room hears a player's microphone, once it is switched on"
   }
   await pause(1_000)
   assert.equal(await loudest(), 0)
-  await page.keyboard.press('Control+Alt+KeyQ')
-  await page.getByRole('button', { name: 'More' }).click()
-  await page.getByRole('switch', { name: 'Microphone' }).click()
+  await inGameMenu(page, 'Settings', 'Microphone', 'Back to the game')
   await waitFor(async () => (await loudest()) > 1_000, { what: 'a beep', deadlineMs: 10_000 })
-  await page.getByRole('switch', { name: 'Microphone' }).click()
+  await inGameMenu(page, 'Settings', 'Microphone', 'Back to the game')
   await pause(1_000)
   await loudest()
   await pause(1_500)

@@ -13,6 +13,7 @@ import { type Browser, chromium, type Page } from 'playwright-core'
 import { BROWSER_ARGS } from '../support/browser.ts'
 import { CHROMIUM } from '../support/config.ts'
 import { openRelay, openRunner, type Relay } from '../support/programs.ts'
+import { inGameMenu } from '../support/game-menu.ts'
 
 const ROOM = 'text'
 const TEXT = 'Grüße, Ωμέγα 日本語 🎮'
@@ -158,8 +159,7 @@ describe('a room with programs that take text', () => {
     await second.locator('.seat-text', { hasText: /^You play in seat 2 by gamepad, with / }).waitFor()
     await choose(second, GTK)
     await second.keyboard.press('KeyX')
-    await first.keyboard.press('Control+Alt+KeyQ')
-    await first.getByRole('button', { name: /^Lend .* the keys$/ }).click()
+    await inGameMenu(first, 'Players', /^Lend the keys to /)
     await choose(second, GTK)
     await engaged(second)
     await second.keyboard.type('lent')

@@ -133,7 +133,7 @@ describe('the sandbox', { skip }, () => {
           await using room = await probe(user, sandbox(network), hasLandlock)
           const isReduced = network === 'host' && !hasLandlock
           assert.deepEqual(room.reached, documented(isReduced ? 'internet' : network))
-          assert.equal(/network internet instead of host/.test(room.lines.join('\n')), isReduced)
+          assert.equal(/has the Internet, but not your LAN/.test(room.lines.join('\n')), isReduced)
           await room[Symbol.asyncDispose]()
           assert.equal(await user.takeResult(room, 'probe', 'saved'), 'yes')
         })
@@ -154,6 +154,6 @@ describe('the sandbox', { skip }, () => {
     execFileSync('chmod', ['600', '/dev/net/tun'])
     await using room = await probe(users.get(ORDINARY_UID) as HostUser, sandbox('internet'))
     assert.deepEqual(room.reached, documented('none'))
-    await says(room, /network none instead of internet, because an ordinary user cannot open \/dev\/net\/tun/)
+    await says(room, /has no Internet, because an ordinary user cannot open \/dev\/net\/tun/)
   })
 })

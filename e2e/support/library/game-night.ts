@@ -12,6 +12,7 @@ import { blobStandsAt, startMatch } from './example-games.ts'
 import { click, command, drawsGame, pressPlay, sees, showsGame, until, urlOf } from './pages.ts'
 import { inMenu, inspectOnPhones, isPlayer, reloadAndCount, scanScreen } from './phones.ts'
 import type { Site } from './site.ts'
+import { inGameMenu } from '../game-menu.ts'
 
 /** The title of the cartridge of two-blocks.ts. */
 export const CARTRIDGE = 'Two Blocks'
@@ -35,9 +36,8 @@ interface Night {
 export async function gameNight(t: TestContext, site: Site, tv: Page): Promise<void> {
   await pressPlay(tv, /^Blobby/)
   await drawsGame(tv)
-  // By mouse, because a screen with a gamepad in use would be a player.
-  await tv.keyboard.press('Control+Alt+KeyQ')
-  await click(tv, 'Session', 'Phones as gamepads')
+  // By key, because a screen with a gamepad in use would be a player.
+  await inGameMenu(tv, 'Players', 'Phones as gamepads')
   const link = await scanScreen(tv)
   const one = await openPhone(site, link, 'iPhone')
   await isPlayer(one.page, 1)
@@ -112,7 +112,8 @@ async function reloadAndMeasure({ page, thumbs }: Phone): Promise<number> {
 async function changeToCartridge({ site, tv, one, two }: Night): Promise<void> {
   await inMenu(tv)
   await inspectOnPhones(tv, 'session-menu')
-  await click(tv, 'Players', 'Swap players')
+  await click(tv, 'Players')
+  await tv.getByRole('button', { name: /as player 1$/, pressed: false }).click()
   await isPlayer(two.page, 1)
   await tv.goto(urlOf(tv))
   await pressPlay(tv, new RegExp(`^${CARTRIDGE}`))
@@ -136,7 +137,7 @@ async function removeOne({ tv, one, two }: Night): Promise<number> {
     JSON.parse = () => ({ type: 'ignored' })
     RTCPeerConnection.prototype.close = () => undefined
   })
-  await inMenu(tv)
+  await inMenu(tv, 'Players')
   const before = await blocksOf(tv)
   await one.thumbs.hold('Left')
   await until('the moving block', async () => movedBetween(before, await blocksOf(tv)).includes('green'))
@@ -157,9 +158,9 @@ async function ownPhone({ site, tv }: Night): Promise<void> {
   await isPlayer(own.page, 2)
   assert.deepEqual(await moves(tv, own), ['green'])
   // Continue on the last phone moves the video there, and the TV does not take it back.
-  await inMenu(tv)
+  await inMenu(tv, 'Players')
   await remove(tv, 'Player 1')
-  await click(own.page, 'Session', 'Leave', 'Continue')
+  await click(own.page, 'Menu', 'Quit', 'Leave', 'Continue')
   await showsGame(own.page)
   await until('a TV without the game', async () => (await tv.locator('.room[data-state="playing"]').count()) === 0)
   await showsGame(own.page)

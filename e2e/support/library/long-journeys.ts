@@ -25,6 +25,7 @@ import {
 } from './pages.ts'
 import { inspectOnPhones } from './phones.ts'
 import { viewJourney } from './view-journey.ts'
+import { inDialog, inGameMenu } from '../game-menu.ts'
 
 const SAVED = 'cat .local/share/chocolate-doom/savegames/*/doomsav0.dsg 2>/dev/null | head -c 24 | tr -cd A-Z'
 
@@ -190,13 +191,11 @@ export function longJourneys(scene: Scene): void {
     await showsGame(kim)
     await sees(lee, 'Private session')
     assert.equal((await command(lee, 'pass', { owner: 'kim' })).code, 'ERR_NO_SESSION')
-    await tap(kim, ...PAD.menu)
-    await kim.getByRole('switch', { name: 'Friends can watch' }).click()
-    await click(kim, 'Keyboard: Automatic')
+    await inGameMenu(kim, 'Players', 'Friends can watch', 'Back', 'Controls', 'Keyboard: Automatic')
     await inspectOnPhones(kim, 'keyboard')
-    await click(kim, 'German', 'Quality')
+    await inDialog(kim, 'German', 'Back', 'Settings', 'Quality')
     await inspectOnPhones(kim, 'quality-in-game')
-    await click(kim, 'Done', 'Guest link to watch')
+    await inDialog(kim, 'Done', 'Back', 'Players', 'Guest link to watch')
     await kim.getByLabel('Link', { exact: true }).waitFor()
     await inspectOnPhones(kim, 'guest-link')
     await using guest = await openDevice(site.browser, await kim.getByLabel('Link', { exact: true }).inputValue())
@@ -205,8 +204,7 @@ export function longJourneys(scene: Scene): void {
     await sees(guest, 'guest link was withdrawn')
     await click(lee, 'Watch')
     await showsGame(lee)
-    await lee.mouse.move(400, 50)
-    await click(lee, 'Session', 'Ask to play along')
+    await inGameMenu(lee, 'Players', 'Ask to play along')
     await inspectOnPhones(lee, 'visit-menu')
     await sees(kim, 'Lee asks to play along')
     await inspectOnPhones(kim, 'request')
@@ -265,7 +263,7 @@ export function longJourneys(scene: Scene): void {
     await padReaches(phone, async () => await site.inHome('max', 'wc -c <pad'))
     await inspect(phone, 'playing')
     await tap(tv, ...PAD.menu)
-    await padClick(tv, 'Library')
+    for (const name of ['Quit', 'Library']) await padClick(tv, name)
     await control(tv, 'Continue').waitFor()
     assert.equal(await tv.locator(':focus').innerText(), 'Doom')
 

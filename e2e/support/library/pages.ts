@@ -175,7 +175,7 @@ export async function inspect(page: Page, name: string, sizes?: Record<string, V
     const inaccessible = await accessibilityProblems(page)
     const problems = await page.evaluate(() => {
       const overflow = document.body.scrollWidth > innerWidth ? ['the page is wider than the screen'] : []
-      const bare = [...document.querySelectorAll('.panel')].filter(
+      const bare = [...document.querySelectorAll('.panel:not(.rail, .pane)')].filter(
         (one) => getComputedStyle(one).borderRadius === '0px',
       )
       return [

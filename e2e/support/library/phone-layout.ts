@@ -42,17 +42,17 @@ async function settle(): Promise<void> {
     await new Promise(requestAnimationFrame)
 }
 
-/** Runs in the page. Only dialogs, the menu and the statistics may scroll, and only the video may be covered. */
+/** Runs in the page. Only dialogs and the statistics may scroll, and only the video may be covered. */
 function layoutProblems(): string[] {
   const dialog = [...document.querySelectorAll('dialog[open]')].at(-1)
   const selector = `button:not(.play, .pad-button), a, input, select, h1, h2, p:not(.sr-only), dt, dd, .top-room,
-    .seat-text, .pad-part, .ask, .card, .screen-card, .menu, .stats, .text-box, .qr-code`
+    .seat-text, .pad-part, .ask, .screen-card, .stats, .text-box, .qr-code`
   const items = [...(dialog ? [dialog] : []), ...(dialog ?? document).querySelectorAll(selector)]
     .filter((element) => element.checkVisibility({ opacityProperty: true, visibilityProperty: true }))
     .map((element) => ({
       element,
       box: element.getBoundingClientRect(),
-      scroller: element.parentElement?.closest('dialog, .menu, .stats') ?? null,
+      scroller: element.parentElement?.closest('dialog, .stats') ?? null,
       name: `${element.className || element.tagName} "${element.textContent.slice(0, 24)}"`,
     }))
     .filter(({ box }) => box.width > 0 && box.height > 0)

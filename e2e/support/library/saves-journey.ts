@@ -174,7 +174,7 @@ export function savesJourney(open: (games: readonly TestGame[]) => Promise<Site>
 
     await command(host, 'remove-person', { person: 'ada' })
     const again = await newFriend(host, 'Ada again')
-    await click(host, 'Host', 'Homes')
+    await click(host, 'Host', 'Saved games')
     await sees(host, /ada · [\d.]+ MiB/)
     await sees(host, 'A removed person')
     await inspect(host, 'homes')

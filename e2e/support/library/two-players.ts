@@ -11,6 +11,7 @@ import { thumbsOn } from '../touch-gamepad.ts'
 import { blocksMovedBy, blocksOf, twoBlocksRom } from './two-blocks.ts'
 import type { Block } from './two-blocks.ts'
 import { click, command, control, newFriend, PAD, pressPlay, showsGame, until, urlOf } from './pages.ts'
+import { inGameMenu } from '../game-menu.ts'
 
 export const PAGE_KINDS = ['keyboard', 'gamepad', 'touch'] as const
 export type PageKind = (typeof PAGE_KINDS)[number]
@@ -48,8 +49,7 @@ export async function startCartridge(host: Page): Promise<{ owner: Person; frien
   await command(host, 'open', { isOpen: true })
   await click(lee, 'Watch')
   await showsGame(lee)
-  await lee.mouse.move(400, 50)
-  await click(lee, 'Session', 'Ask to play along')
+  await inGameMenu(lee, 'Players', 'Ask to play along')
   // The game has the host's mouse.
   await control(host, 'Let them play').dispatchEvent('click')
   await lee.locator('.room[data-role="player"]').waitFor()

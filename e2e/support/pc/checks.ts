@@ -13,6 +13,7 @@ import type { Site } from '../library/site.ts'
 import { installPackages } from '../real-games.ts'
 import { buildProgram, putGame } from './games.ts'
 import { end, start } from './journeys.ts'
+import { inGameMenu } from '../game-menu.ts'
 
 /** A shell's line that prints the reports in a home. */
 export const READ_REPORTS = 'find .windows-games -name report.txt -exec cat {} +'
@@ -102,7 +103,7 @@ export async function typesWhole(phone: Page, lines: string[], reports: () => Pr
   const typed = async (): Promise<string[]> => (await reports()).match(/(?<=^typed: ).*/gm) ?? []
   for (const line of lines) {
     const count = (await typed()).length
-    await phone.getByRole('button', { name: 'Type or paste text', includeHidden: true }).dispatchEvent('click')
+    await inGameMenu(phone, 'Controls', 'Type or paste text')
     await phone.getByRole('textbox', { name: 'Text for the game' }).fill(line)
     await phone.keyboard.press('Enter')
     await until('the typed line', async () => (await typed()).length > count)

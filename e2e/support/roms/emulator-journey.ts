@@ -54,7 +54,7 @@ async function inEmulator(page: Page, ...names: (string | RegExp)[]): Promise<vo
   await page.locator('dialog[open]').waitFor({ state: 'detached' })
   // The game gets the gamepad back a moment after a dialog has closed.
   await page.waitForTimeout(400)
-  await inMenu(page, 'Emulator', ...names)
+  await inMenu(page, 'Save and load', ...names)
 }
 
 /** Adds to the time that the page hears from the portal, and waits until it has heard it. The device's clock stays. */
@@ -79,10 +79,10 @@ export async function usesStates(page: Page, game: string): Promise<void> {
   await play(page, game)
   const start = await restingBlocks(page)
   const saved = await walk(page)
-  await inEmulator(page, 'Save State 2')
+  await inEmulator(page, 'Save Slot 2')
   const picture = page.locator('.state-slots img')
   await picture.waitFor()
-  await sees(page, /^State 2 \d+:\d\d/)
+  await sees(page, /^Slot 2 \d+:\d\d/)
   const redAt = await picture.evaluate(async (image: HTMLImageElement, { x, y }) => {
     await image.decode()
     const context = new OffscreenCanvas(256, 240).getContext('2d')
@@ -95,7 +95,7 @@ export async function usesStates(page: Page, game: string): Promise<void> {
 
   await page.waitForTimeout(400)
   const later = await walk(page, PAD.down)
-  await inEmulator(page, 'Load State 2')
+  await inEmulator(page, 'Load Slot 2')
   await showsBlocks(page, saved)
   await inEmulator(page, /^Undo/)
   await showsBlocks(page, later)
@@ -122,7 +122,7 @@ export async function usesStates(page: Page, game: string): Promise<void> {
   await showsBlocks(other, later)
   await inEmulator(other)
   await other.locator('.state-slots img').waitFor()
-  await click(other, 'Load State 2')
+  await click(other, 'Load Slot 2')
   await showsBlocks(other, saved)
   await advancePortalClock(other, 3_600_000)
   await inEmulator(other, /^Undo/)
@@ -158,8 +158,8 @@ export async function playsWithoutControls(page: Page, game: string, duringPlay:
   await duringPlay()
   await inMenu(page)
   await control(page, 'Controls').waitFor()
-  assert.equal(await control(page, 'Emulator').count(), 0)
-  await click(page, 'Back to the game')
+  assert.equal(await control(page, 'Save and load').count(), 0)
+  await click(page, 'Resume')
   await showsGame(page)
   await walk(page)
   await command(page, 'end', {})
@@ -215,7 +215,7 @@ export async function onlyOwnerOpensMenu(page: Page, game: string): Promise<void
   await page.goto(urlOf(page, '?play'))
   await showsGame(page)
   await inMenu(page, 'Players')
-  await click(page, 'Swap players')
+  await click(page, 'You as player 2')
   await isPlayer(guest, 1)
   await page.goto(urlOf(page))
   const right = async (isDown: boolean) => await pressGamepad(guest, PAD.right, isDown)

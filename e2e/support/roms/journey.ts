@@ -89,7 +89,7 @@ export async function playsWindowsSheets(scene: RomScene): Promise<void> {
   const saves = (await site.inHome('host', find)).replaceAll('/Mednafen PSX/', '/')
   assert.equal(saves, 'saves/psx/Saga.srm\nstates/psx/Saga.state.auto')
   await inMenu(page)
-  await click(page, 'Emulator', 'Insert disc 2')
+  await click(page, 'Save and load', 'Insert disc 2')
   await until('the first disc', async () => (await discShown(page)) === 1)
   await endSession(scene)
 }
