@@ -77,7 +77,7 @@ class Desk {
         if (this.seated) this.sent.push(`${channel} ${gamepad}: ${buttons} ${sticks[0]}`)
         return this.seated
       },
-      unplug: (gamepad) => void this.sent.push(`${gamepad} gone`),
+      unplug: (gamepad) => this.seated && this.sent.push(`${gamepad} gone`) > 0,
     },
     onJoin: () => void this.joins++,
   })
@@ -124,6 +124,19 @@ test('keys, fingers and the first physical gamepad are one gamepad, and a second
   assert.deepEqual(desk.wait(1), ['input 0: 3 0', 'input 1: 4 0'])
   desk.connected = [holding(3, 3)]
   assert.deepEqual(desk.wait(POLL_MS), ['0 gone', 'input 1: 8 0'])
+})
+
+test('the room learns afterwards of a gamepad that went while the menu was open', () => {
+  const desk = new Desk()
+  desk.gamepads.start()
+  desk.wait(1)
+  desk.seated = false
+  desk.gamepads.forget()
+  desk.connected = []
+  assert.deepEqual(desk.wait(1_000), [])
+  desk.seated = true
+  desk.gamepads.start()
+  assert.deepEqual(desk.wait(1_000), ['0 gone'])
 })
 
 test('a stick goes over the fast channel; where it ends is told for sure, and again while it is held', () => {

@@ -35,7 +35,8 @@ export interface BrowserGamepad extends GamepadReading {
 /** Where pads are sent to. False: not taken, because the player has no seat or the channel is full. */
 export interface GamepadSender {
   gamepad(pad: number, state: GamepadState, channel: 'input' | 'motion'): boolean
-  unplug(pad: number): void
+  /** False = not sent. */
+  unplug(pad: number): boolean
 }
 
 export interface GamepadsOptions {
@@ -58,6 +59,8 @@ interface Sent {
 export class Gamepads {
   readonly #options: GamepadsOptions
   readonly #sent = new Map<number, Sent>()
+  /** Outlasts `forget`, so that the room learns of a gamepad that went while the menu was open. */
+  readonly #plugged = new Set<number>()
   /** Buttons that were down when somebody last looked, taken or not. */
   readonly #down = new Map<number, number>()
   /** By the browser's index, which need not start at 0. `pad` is the number that the room knows. */
@@ -141,11 +144,11 @@ export class Gamepads {
   #poll(): void {
     const gamepads = this.#connected()
     const states = this.#read(gamepads)
-    for (const index of this.#sent.keys()) {
+    for (const index of this.#plugged) {
       if (states.has(index)) continue
       this.#sent.delete(index)
       this.#down.delete(index)
-      this.#options.sender.unplug(index)
+      if (this.#options.sender.unplug(index)) this.#plugged.delete(index)
     }
     for (const [pad, state] of states) this.#follow(pad, state)
     this.#isPolling = gamepads.some(({ isVirtual }) => isVirtual !== true || !this.#isAsleep(0))
@@ -170,9 +173,10 @@ export class Gamepads {
     if (hasChanged) {
       this.#changedAtMs = nowMs
       const settled = sent?.state.buttons !== state.buttons
-      if (sender.gamepad(index, state, settled ? 'input' : 'motion'))
+      if (sender.gamepad(index, state, settled ? 'input' : 'motion')) {
         this.#sent.set(index, { state, atMs: nowMs, settled })
-      else if (isPress) onJoin()
+        this.#plugged.add(index)
+      } else if (isPress) onJoin()
       return
     }
     // While it is held somewhere the room wants to know that the player is still there.

@@ -141,8 +141,8 @@ export class InputSender {
   }
 
   /** A gamepad is gone. */
-  unplug(pad: number): void {
-    this.#send({ type: 'unplug', pad }, this.#options.clock.nowMs())
+  unplug(pad: number): boolean {
+    return this.#send({ type: 'unplug', pad }, this.#options.clock.nowMs())
   }
 
   /** Asks for pictures that come later, or earlier. Nobody waits to see the effect. */
