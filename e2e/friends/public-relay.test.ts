@@ -11,7 +11,7 @@ import { waitFor } from '@nestri/runtime'
 import { descendants, inboundStats, NODE, PROCESS } from '../support/index.ts'
 import { hasVideo, mediaPath, plays, roomFile, startRelay, startRoom, visit } from './support/friend.ts'
 import { Lab } from './support/lab.ts'
-import { inGameMenu } from '../support/game-menu.ts'
+import { inGameMenu } from '../support/page/game-menu.ts'
 
 /** The flood adds 84 to 101 MiB to the relay, and about 200 MiB without the launcher's V8 flags. */
 const MAX_FLOOD_GROWTH_MIB = 128

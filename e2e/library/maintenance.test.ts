@@ -34,7 +34,7 @@ import { inspectOnPhones, isPlayer } from '../support/library/phones.ts'
 import { showsPosition, walk } from '../support/library/power-cut-journey.ts'
 import { play } from '../support/library/rom-play.ts'
 import { gameObject, MARKUP, SMALL_ROOM } from '../support/library/site.ts'
-import { inGameMenu } from '../support/game-menu.ts'
+import { inGameMenu } from '../support/page/game-menu.ts'
 
 const TIMEOUT = { timeout: 400_000 }
 const MESSAGE = `New disk, back at nine. ${MARKUP}`

@@ -8,7 +8,7 @@ import { PROFILES } from '../support/browser-profiles.ts'
 import { LONG } from '../support/config.ts'
 import { click, control, until } from '../support/library/pages.ts'
 import { phoneScene } from '../support/library/phone-scene.ts'
-import { inGameMenu } from '../support/game-menu.ts'
+import { inGameMenu } from '../support/page/game-menu.ts'
 
 /** These change what the page offers, so they are pressed last. */
 const LAST = /^(End session|Just watch|Gamepad on the screen|Phones as gamepads|Create link)$/

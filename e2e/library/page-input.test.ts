@@ -12,7 +12,7 @@ import { click, command, control, PAD, sees, showsGame, tap, until } from '../su
 import { LAPTOP, phoneScene } from '../support/library/phone-scene.ts'
 import { thumbsOn } from '../support/touch-gamepad.ts'
 import { blocksMovedBy, blocksOf, restingBlocks } from '../support/library/two-blocks.ts'
-import { inGameMenu } from '../support/game-menu.ts'
+import { inGameMenu } from '../support/page/game-menu.ts'
 
 const long = { skip: !LONG && 'it runs in npm run verify:long' }
 

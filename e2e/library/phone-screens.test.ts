@@ -10,7 +10,7 @@ import { click, command, control, sees, showsGame } from '../support/library/pag
 import { phoneProblems } from '../support/library/phone-layout.ts'
 import { phoneScene } from '../support/library/phone-scene.ts'
 import { thumbsOn } from '../support/touch-gamepad.ts'
-import { inDialog, inGameMenu } from '../support/game-menu.ts'
+import { inDialog, inGameMenu } from '../support/page/game-menu.ts'
 
 const { iPhone } = PROFILES
 const SMALL_SCREEN = { options: { viewport: { width: 320, height: 240 } }, lacks: [] }

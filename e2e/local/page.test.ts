@@ -9,7 +9,7 @@ import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { openBrowser, openPage } from '../support/browser.ts'
 import { openMediaProxies } from '../support/media-proxies.ts'
 import { FULL_RATE, openRelay, openStreamer, type Relay } from '../support/programs.ts'
-import { inDialog, inGameMenu } from '../support/game-menu.ts'
+import { inDialog, inGameMenu } from '../support/page/game-menu.ts'
 
 const ROOM = 'page'
 const KEY_W = 17

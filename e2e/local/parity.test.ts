@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import { inboundStats, openBrowser, openMediaProxies, openRelay, openRunner } from '../support/index.ts'
-import { inGameMenu } from '../support/game-menu.ts'
+import { inGameMenu } from '../support/page/game-menu.ts'
 
 const ROOM = 'parity'
 const PAYLOAD_TYPE = { parity: 99, sound: 100, video: 101, retransmission: 102, probe: 127 }

@@ -14,7 +14,7 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from 'p
 import { BROWSER_ARGS, openFirefox } from '../support/browser.ts'
 import { CHROMIUM, LONG, X11_CLOCK } from '../support/config.ts'
 import { openRelay, openRunner, openStreamer, type Relay } from '../support/programs.ts'
-import { inDialog } from '../support/game-menu.ts'
+import { inDialog } from '../support/page/game-menu.ts'
 
 const ROOM = 'pointer'
 const SIZE = { width: 1280, height: 720 }

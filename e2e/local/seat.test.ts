@@ -9,7 +9,7 @@ import type { Program } from '@nestri/testing'
 import type { Browser, Page } from 'playwright-core'
 import { openBrowser, openPage, SMALL_WINDOW, switchLink } from '../support/browser.ts'
 import { openRelay, openStreamer, type Relay } from '../support/programs.ts'
-import { inDialog, inGameMenu } from '../support/game-menu.ts'
+import { inDialog, inGameMenu } from '../support/page/game-menu.ts'
 
 const ROOM = 'seat'
 

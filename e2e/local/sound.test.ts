@@ -11,7 +11,7 @@ import { chromium, type Page } from 'playwright-core'
 import { BROWSER_ARGS, SMALL_WINDOW } from '../support/browser.ts'
 import { CHROMIUM } from '../support/config.ts'
 import { inboundStats, NODE, openBrowser, openPage, openRelay, openRunner, ROOT, X11_CLOCK } from '../support/index.ts'
-import { inGameMenu } from '../support/game-menu.ts'
+import { inGameMenu } from '../support/page/game-menu.ts'
 
 const ROOM = 'sound'
 /** A white flash covers the picture; the scene is dark. */

@@ -13,7 +13,7 @@ import { type Browser, chromium, type Page } from 'playwright-core'
 import { BROWSER_ARGS } from '../support/browser.ts'
 import { CHROMIUM } from '../support/config.ts'
 import { openRelay, openRunner, type Relay } from '../support/programs.ts'
-import { inGameMenu } from '../support/game-menu.ts'
+import { inGameMenu } from '../support/page/game-menu.ts'
 
 const ROOM = 'text'
 const TEXT = 'Grüße, Ωμέγα 日本語 🎮'

@@ -30,6 +30,7 @@ const STYLES = [
   'container-type',
   'forced-color-adjust',
   'text-wrap',
+  '#app:has(dialog:is(.rail,.pane)) .room :is(.top,.bar,.notes)',
   '#app:has(dialog[open]) .notice',
   '.heading:has(>input)>:first-child',
   '.library:has(.gate,.hero:only-child) .backdrop .cover',

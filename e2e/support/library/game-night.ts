@@ -12,7 +12,7 @@ import { blobStandsAt, startMatch } from './example-games.ts'
 import { click, command, drawsGame, pressPlay, sees, showsGame, until, urlOf } from './pages.ts'
 import { inMenu, inspectOnPhones, isPlayer, reloadAndCount, scanScreen } from './phones.ts'
 import type { Site } from './site.ts'
-import { inGameMenu } from '../game-menu.ts'
+import { inGameMenu } from '../page/game-menu.ts'
 
 /** The title of the cartridge of two-blocks.ts. */
 export const CARTRIDGE = 'Two Blocks'

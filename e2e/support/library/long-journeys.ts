@@ -25,7 +25,7 @@ import {
 } from './pages.ts'
 import { inspectOnPhones } from './phones.ts'
 import { viewJourney } from './view-journey.ts'
-import { inDialog, inGameMenu } from '../game-menu.ts'
+import { inDialog, inGameMenu } from '../page/game-menu.ts'
 
 const SAVED = 'cat .local/share/chocolate-doom/savegames/*/doomsav0.dsg 2>/dev/null | head -c 24 | tr -cd A-Z'
 

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
-import { inDialog, inGameMenu } from '../game-menu.ts'
+import { inDialog, inGameMenu } from '../page/game-menu.ts'
 import { click, command, drawsGame, inspect, newFriend, openDevice, pressPlay, sees, signIn, urlOf } from './pages.ts'
 import { gameObject } from './site.ts'
 import type { Site, TestGame } from './site.ts'

@@ -11,7 +11,7 @@ import { thumbsOn } from '../touch-gamepad.ts'
 import { blocksMovedBy, blocksOf, twoBlocksRom } from './two-blocks.ts'
 import type { Block } from './two-blocks.ts'
 import { click, command, control, newFriend, PAD, pressPlay, showsGame, until, urlOf } from './pages.ts'
-import { inGameMenu } from '../game-menu.ts'
+import { inGameMenu } from '../page/game-menu.ts'
 
 export const PAGE_KINDS = ['keyboard', 'gamepad', 'touch'] as const
 export type PageKind = (typeof PAGE_KINDS)[number]

@@ -13,7 +13,7 @@ import type { Site } from '../library/site.ts'
 import { installPackages } from '../real-games.ts'
 import { buildProgram, putGame } from './games.ts'
 import { end, start } from './journeys.ts'
-import { inGameMenu } from '../game-menu.ts'
+import { inGameMenu } from '../page/game-menu.ts'
 
 /** A shell's line that prints the reports in a home. */
 export const READ_REPORTS = 'find .windows-games -name report.txt -exec cat {} +'

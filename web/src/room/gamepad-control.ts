@@ -2,7 +2,7 @@
 // The gamepads of this page: physical ones, the one on the screen, and the keyboard. Decides which of them play.
 
 import { remember, remembered } from '../shared/storage.ts'
-import { Gamepads, physicalGamepads } from './input/gamepads.ts'
+import { Gamepads } from './input/gamepads.ts'
 import type { Clock, InputSender } from './input/input-sender.ts'
 import {
   GAMEPAD_KEYS,
@@ -11,7 +11,7 @@ import {
   type KeyboardUse,
   keyboardUse,
 } from './input/keyboard-gamepad.ts'
-import { ownKeys } from './input/setups.ts'
+import { ownKeys, physicalGamepads } from './input/setups.ts'
 import { gamepadOf, isConsole } from './input/system-gamepads.ts'
 import { TouchGamepad } from './input/touch-gamepad/touch-gamepad.ts'
 import { VirtualGamepad } from './input/virtual-gamepad.ts'

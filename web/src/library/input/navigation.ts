@@ -3,7 +3,7 @@
 
 import { GAMEPAD_BUTTONS } from '@nestri/protocol'
 import { readGamepad } from '../../room/input/gamepad-layout.ts'
-import { physicalGamepads } from '../../room/input/gamepads.ts'
+import { physicalGamepads } from '../../room/input/setups.ts'
 import { pageHistory, update } from '../data/store.ts'
 import { takeBack, topDialog } from './back.ts'
 import { focusedControl, moveFocus } from './focus.ts'

@@ -5,8 +5,6 @@
 import { MAX_GAMEPADS, type GamepadRumble, type GamepadState } from '@nestri/protocol'
 import { type GamepadReading, readGamepad } from './gamepad-layout.ts'
 import { type Clock, HELD_INTERVAL_MS } from './input-sender.ts'
-import { applySetup } from './gamepad-setup.ts'
-import { setupOf } from './setups.ts'
 import { SessionChord } from './session-chord.ts'
 
 /** Browsers read pads about as often themselves. */
@@ -190,16 +188,6 @@ export class Gamepads {
 export function rawGamepads(): Gamepad[] {
   // Older Chromiums return a list that is no array.
   return 'getGamepads' in navigator ? [...navigator.getGamepads()].filter((gamepad) => gamepad !== null) : []
-}
-
-/** The same, and those that the player has set up as standard gamepads. */
-export function physicalGamepads(): BrowserGamepad[] {
-  return rawGamepads().map((gamepad) => {
-    const setup = setupOf(gamepad.id)
-    if (setup === undefined) return gamepad
-    const { index, connected, vibrationActuator } = gamepad
-    return { index, connected, vibrationActuator, ...applySetup(setup, gamepad) }
-  })
 }
 
 function merge(a: GamepadState, b: GamepadState): GamepadState {

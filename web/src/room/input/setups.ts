@@ -2,7 +2,8 @@
 // The gamepads and keys that the player has set up on this device.
 
 import { remember, remembered } from '../../shared/storage.ts'
-import type { GamepadSetup } from './gamepad-setup.ts'
+import { applySetup, type GamepadSetup } from './gamepad-setup.ts'
+import { type BrowserGamepad, rawGamepads } from './gamepads.ts'
 import type { KeyBindings } from './keyboard-gamepad.ts'
 
 const KEYS = 'nestri:keys'
@@ -17,6 +18,16 @@ export function setupOf(id: string): GamepadSetup | undefined {
 /** Undefined goes back to the browser's layout. */
 export function storeSetup(id: string, setup: GamepadSetup | undefined): void {
   write(`nestri:gamepad:${id}`, setup)
+}
+
+/** This device's gamepads. Those that the player has set up read as standard ones. */
+export function physicalGamepads(): BrowserGamepad[] {
+  return rawGamepads().map((gamepad) => {
+    const setup = setupOf(gamepad.id)
+    if (setup === undefined) return gamepad
+    const { index, connected, vibrationActuator } = gamepad
+    return { index, connected, vibrationActuator, ...applySetup(setup, gamepad) }
+  })
 }
 
 export function ownKeys(): KeyBindings | undefined {
