@@ -348,7 +348,7 @@ const combinations: Case[] = [
   {
     title: 'a file has one source',
     spec: { storage: { files: [{ name: 'settings.ini' }] } },
-    refused: ['spec.storage.files[0]: a file needs either configMapKeyRef or secretKeyRef'],
+    refused: ['spec.storage.files[0]: Invalid value: a file needs either configMapKeyRef or secretKeyRef'],
   },
   ...['Ada Lovelace', 'ada.', '../ada', '-ada', ''].map((name) => ({
     title: `a home is not called '${name}'`,
