@@ -33,6 +33,7 @@ const STYLES = [
   '#app:has(dialog:is(.rail,.pane)) .room :is(.top,.bar,.notes)',
   '#app:has(dialog[open]) .notice',
   '.heading:has(>input)>:first-child',
+  '.library .heading>input:has(+.unfold)',
   '.library:has(.gate,.hero:only-child) .backdrop .cover',
   '.tile:has(.chip) .cover',
   'html:has(.ended)',

@@ -16,7 +16,7 @@ import { Row } from '../parts/page.tsx'
 
 const DAYS = [1, 7, PARTY_DAYS.usual, 90, PARTY_DAYS.most]
 const RULES =
-  'Guests type a name, and you let them in. They play along with your saved games, and follow you into games that everybody in the library may play. While you are away, the link gives nothing.'
+  'Guests type a name, and you let them in. They play along with your saved games, and follow you into sandboxed games that everybody in the library may play. While you are away, the link gives nothing.'
 
 export function InviteButton({ session }: { session: SessionView }): VNode {
   const [isOpen, setOpen] = useState(false)
