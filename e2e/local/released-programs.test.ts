@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The real runner, page and relay of the newest release, mixed with today's. That relay has another mediasoup.
+// The real runner, page and relay of two releases, mixed with today's. The older relay has another mediasoup.
 
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
@@ -29,9 +29,13 @@ const STREAM = { RESOLUTION: '800x450', AUDIO_CAPTURE_METHOD: 'pulseaudio' }
 /** KEY_W of linux/input-event-codes.h. */
 const KEY_W = 17
 
-const release = setUpRelease('eb24aa4d', 'start')
+const releases = ['eb24aa4d', 'ad896d05'].map((commit) => ({ commit, release: setUpRelease(commit, 'start') }))
 const browser = await openBrowser()
 after(async () => await browser.close())
+
+function withEach(...kinds: string[]) {
+  return releases.flatMap((one) => kinds.map((kind) => ({ ...one, kind })))
+}
 
 /** Passes open only rooms of access generation 0. */
 async function streamOn({ keys }: Relay) {
@@ -61,8 +65,8 @@ async function assertPlays(page: Page) {
   await page.context().close()
 }
 
-for (const kind of ['link', 'pass']) {
-  test(`a released page with a ${kind} plays a released runner through today's relay`, async () => {
+for (const { commit, release, kind } of withEach('link', 'pass')) {
+  test(`the page of ${commit} with a ${kind} plays that release's runner through today's relay`, async () => {
     await using relay = await openRelay()
     await using pages = await openRelay({}, relay.keys, release)
     const game = { ...(await streamOn(relay)), NESTRI_CAPTURE: 'x11', NESTRI_LAUNCH_CMD: `${X11_CLOCK} --fps 20` }
@@ -85,8 +89,8 @@ for (const kind of ['link', 'pass']) {
   })
 }
 
-for (const released of ['origin', 'edge']) {
-  test(`a room is played across two relays, of which the ${released} is released`, async () => {
+for (const { commit, release, kind: released } of withEach('origin', 'edge')) {
+  test(`a room is played across two relays, of which the ${released} is that of ${commit}`, async () => {
     await using origin = await openRelay(MESH, undefined, released === 'origin' ? release : undefined)
     const peers = { ...MESH, NESTRI_MESH_PEERS: `127.0.0.1:${origin.port}` }
     await using edge = await openRelay(peers, origin.keys, released === 'edge' ? release : undefined)

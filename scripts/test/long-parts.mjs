@@ -304,7 +304,7 @@ export const parts = [
   },
   {
     name: 'released-programs',
-    what: "the newest release's runner, page and relay play with today's; it needs the git history",
+    what: "the runners, pages and relays of two releases play with today's; it needs the git history",
   },
   {
     name: 'released-images',
