@@ -11,7 +11,7 @@ import { phoneScene } from '../support/library/phone-scene.ts'
 import { inGameMenu } from '../support/page/game-menu.ts'
 
 /** These change what the page offers, so they are pressed last. */
-const LAST = /^(End session|Just watch|Gamepad on the screen|Phones as gamepads|Create link)$/
+const LAST = /^(End session|Just watch|Gamepad on the screen|Capture the mouse|Phones as gamepads|Create link)$/
 
 /** The buttons that can be pressed now. Names lose the setting, number or guest that they show. */
 async function buttonsOf(page: Page): Promise<Map<string, Locator>> {
@@ -20,7 +20,8 @@ async function buttonsOf(page: Page): Promise<Map<string, Locator>> {
   // The choices of a list are all alike, so its first stands for them.
   const buttons = scope.locator('button:enabled:visible:not(.options button ~ button)')
   const names = await buttons.evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent))
-  const plain = (name: string): string => name.replace(/(:| \(|(?<=^Player|^Remove) ).*/, '')
+  const plain = (name: string): string =>
+    name.replace(/(:| \(|(?<=^Player|^Remove) |(?<=^Invite)d? (?!a friend)).*/, '')
   return new Map(names.map((name, i) => [plain(name), buttons.nth(i)]))
 }
 
@@ -67,7 +68,7 @@ describe('every button in a game works', { skip: !LONG && 'it runs in npm run ve
       for (const deep of ['F12', 'Save a screenshot', 'You as player 2', 'Friends can watch'])
         assert.ok(pressed.includes(deep), deep)
 
-      if (isTouch) await follow('Controls', 'Gamepad on the screen')
+      await follow('Controls', isTouch ? 'Gamepad on the screen' : 'Capture the mouse')
       await follow('Players', 'Just watch')
       await follow('Players', 'Take the seat')
       await follow('Players', 'Phones as gamepads', 'Somebody also plays on this screen', 'Back to the game')

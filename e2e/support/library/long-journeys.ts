@@ -78,7 +78,8 @@ export function longJourneys(scene: Scene): void {
       await page.locator('.room[data-engaged="true"]').waitFor()
       await type(page, 'F2', 'Enter', ...handle, 'Enter')
       await until('the save', async () => (await site.inHome(handle, SAVED)) !== '')
-      await type(page, 'F10', 'y')
+      // F10 alone opens our menu.
+      await type(page, 'Shift+F10', 'y')
       // Its last screen waits for a key.
       await until('the library', async () => await type(page, 'x').then(() => !page.url().includes('?play')))
     }
@@ -223,7 +224,7 @@ export function longJourneys(scene: Scene): void {
       const parse = JSON.parse.bind(JSON)
       JSON.parse = (text): unknown => parse(text.startsWith('{"me"') ? 'ignored' : text)
     })
-    await click(kim, 'Remove Lee')
+    await click(kim, 'Players', 'Remove Lee')
     const removedMs = performance.now()
     await until('the end of the video', async () => (await inboundStats(lee)) === undefined, 2_000)
     t.diagnostic(`no video after ${(performance.now() - removedMs).toFixed()} ms`)

@@ -52,7 +52,8 @@ function layoutProblems(): string[] {
     .map((element) => ({
       element,
       box: element.getBoundingClientRect(),
-      scroller: element.parentElement?.closest('dialog, .stats') ?? null,
+      // A modal dialog is laid out against the screen, also if it is a child of the menu.
+      scroller: element === dialog ? null : (element.parentElement?.closest('dialog, .stats') ?? null),
       name: `${element.className || element.tagName} "${element.textContent.slice(0, 24)}"`,
     }))
     .filter(({ box }) => box.width > 0 && box.height > 0)
