@@ -145,6 +145,13 @@ describe('an evening with a cartridge for two', () => {
     await inDialog(phone, 'Players', 'Pass the gamepad to Host')
     await host.locator('.room[data-engaged="true"]').waitFor()
     await assertMoves(host, { hold: await holdBy('keyboard', host) }, 'red')
+
+    await inGameMenu(host, 'Players', /^Pass the gamepad/)
+    await isPlayer(phone, 1)
+    await inGameMenu(host, 'Players', 'Take the gamepad back')
+    await host.locator('.room[data-engaged="true"]').waitFor()
+    await assertMoves(host, { hold: await holdBy('keyboard', host) }, 'red')
+    await inGameMenu(host, 'Save and load', 'Back to the game')
   })
 
   test('a remote reaches full screen, volume, statistics, states, invitations and the end, and saves in four presses', async () => {

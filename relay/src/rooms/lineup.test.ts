@@ -44,6 +44,16 @@ test('an owner who has handed the seat over does not take it back by a reload', 
   assert.deepEqual(players(lineup), { bob: 0 })
 })
 
+test('an owner who has passed the gamepad takes it back, and a friend who has passed it can only ask', () => {
+  const lineup = open(1, { ada: OWNER, bob: { borrowsKeys: true }, eve: { borrowsKeys: true } })
+  lineup.act('ada', { type: 'seat-grant', seat: 0, to: 'bob' }, 0)
+  lineup.act('bob', { type: 'seat-grant', seat: 0, to: 'eve' }, 0)
+  lineup.act('bob', { type: 'seat-ask', seat: 0 }, 0)
+  assert.deepEqual(players(lineup), { eve: 0 })
+  lineup.act('ada', { type: 'seat-ask', seat: 0 }, 0)
+  assert.deepEqual([players(lineup), withKeys(lineup), lineup.seats.waiting], [{ ada: 0 }, ['ada'], ['eve', 'bob']])
+})
+
 test('only the owner swaps players, and keeps the keyboard', () => {
   const lineup = open(3, { ada: OWNER, bob: {} })
   assert.throws(() => lineup.act('bob', { type: 'seat-swap', seat: 1, player: 0 }, 0), { code: 'ERR_SEAT' })

@@ -42,7 +42,7 @@ export class Lineup {
   #further: readonly GamepadPlayer[] = []
   /** The game's seats; undefined until a runner has said it. */
   #count: number | undefined
-  /** `hasYielded`: it gave the first seat away, and has to ask for it like anybody. */
+  /** `hasYielded`: it gave the first seat away, and gets it back only by asking. */
   #owner: { viewer?: string; isScreen: boolean; hasYielded: boolean } = { isScreen: false, hasYielded: false }
   #wasSwapped = false
 
@@ -137,7 +137,9 @@ export class Lineup {
   #changeSeats(viewer: string, action: SeatChange, nowMs: number): void {
     if (this.#isScreen(viewer)) throw new NestriError('ERR_SEAT', { seat: action.seat })
     const isOwner = viewer === this.#owner.viewer
-    if (isOwner && action.type === 'seat-ask' && !this.#owner.hasYielded) return this.#seatOwner(viewer)
+    // Without a seat, an owner who has passed the gamepad could neither save nor take lent keys back.
+    const mayDisplace = isOwner && (!this.#owner.hasYielded || this.#seats.waiting.includes(viewer))
+    if (mayDisplace && action.type === 'seat-ask') return this.#seatOwner(viewer)
     // Pages of earlier releases ask for seat 0 when all are taken.
     const seat = action.type === 'seat-ask' && this.#owner.isScreen ? Math.max(1, action.seat) : action.seat
     const next = actOnSeats(this.#seats, viewer, { action: { ...action, seat }, nowMs })

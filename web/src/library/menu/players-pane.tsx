@@ -9,6 +9,8 @@ import { Button } from '../parts/controls.tsx'
 import { Row } from '../parts/page.tsx'
 
 export interface PeopleExtras {
+  /** The relay gives a session's owner who waits the first seat without asking its holder. */
+  isOwner?: boolean
   /** Further buttons for a viewer in the list. */
   actionsFor?: (viewer: string) => ComponentChildren
   /** Other people, and invitations. `listed` are the viewers whom the pane shows itself. */
@@ -30,6 +32,8 @@ export function PlayersPane({ page, extras, onDone }: PlayersProps): VNode {
     reports.watch(seats.role === 'player')
     return () => reports.watch(false)
   }, [page, seats.role])
+  const takesBack = extras.isOwner === true && waiting.some(({ viewer }) => viewer === seats.viewer)
+  const askText = takesBack ? 'Take the gamepad back' : 'Ask to play'
   const thenResume = (act: () => void) => (): void => {
     act()
     onDone()
@@ -59,7 +63,7 @@ export function PlayersPane({ page, extras, onDone }: PlayersProps): VNode {
       </ul>
       {extras.people?.([...roster.rows, ...waiting].map(({ viewer }) => viewer))}
       {ask !== undefined && (
-        <Button onClick={thenResume(() => page.start(ask.seat))}>{ask.free ? 'Take the seat' : 'Ask to play'}</Button>
+        <Button onClick={thenResume(() => page.start(ask.seat))}>{ask.free ? 'Take the seat' : askText}</Button>
       )}
       {mine !== undefined && visit?.mode === undefined && (
         <Button onClick={thenResume(() => seats.release(mine))}>Just watch</Button>
