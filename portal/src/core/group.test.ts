@@ -7,6 +7,7 @@ import { mustWait, wantedPlayer } from './group.ts'
 import { personOf } from './people.ts'
 import { play } from './sessions.ts'
 import { sessionView } from './views.ts'
+import { isOwnerHere } from './visitors.ts'
 
 const phone = (id: string): Visitor => ({ id, role: 'player', phone: { hash: id.repeat(43), isOwn: false } })
 const FRIEND: Visitor = { id: 'bo', person: 'bo', role: 'player' }
@@ -46,6 +47,26 @@ function secondsLeft(world: World): number | undefined {
   const { ending } = sessionView(world.state, current(world), world.library.facts())
   return ending && (ending.atUnixMs - world.nowMs) / 1_000
 }
+
+test('a library that stays open keeps its owner present for ten minutes after they leave the game', async () => {
+  const world = await withGroup([FRIEND])
+  world.library.pages.set(['ada'])
+  await seat(world, 'bo', current(world).pass)
+  await world.run(15 * 60)
+  await seat(world, 'bo')
+  await world.run(9 * 60)
+  assert.equal(isOwnerHere(current(world), world.library.facts()), true)
+  await world.run(60)
+  assert.equal(isOwnerHere(current(world), world.library.facts()), false)
+})
+
+test('a friend who was refused is listed only while they watch', async () => {
+  const world = await withGroup([{ id: 'bo', person: 'bo', role: 'spectator', request: 'declined' }])
+  const listed = () => sessionView(world.state, current(world), world.library.facts()).visitors.length
+  assert.equal(listed(), 0)
+  await seat(world, 'bo')
+  assert.equal(listed(), 1)
+})
 
 test("a swap outlasts the owner's seat and a restart", async () => {
   const world = await withGroup([FRIEND])

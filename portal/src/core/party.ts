@@ -3,7 +3,7 @@
 // a guest ask. visitors.ts decides how long they stay.
 
 import { NestriError } from '@nestri/protocol'
-import { PARTY_DAYS } from '@nestri/protocol/library'
+import { MAX_GUEST_NAME_CHARS, PARTY_DAYS } from '@nestri/protocol/library'
 import type { CommandBody, CommandResult, Named } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
 import { deviceId } from './devices.ts'
@@ -14,7 +14,7 @@ import type { Facts } from './facts.ts'
 import { maySee } from './people.ts'
 import { hasMinutes } from './playing-along.ts'
 import { sessionOf } from './sessions.ts'
-import { addVisitor, guestOf, isOwnerHere, keepVisitors, openParty } from './visitors.ts'
+import { addVisitor, everybodyOf, guestOf, isOwnerHere, keepVisitors, openParty } from './visitors.ts'
 
 /** Leaves the owner a list that they can read, whoever has the link. */
 const MAX_ASKING_GUESTS = 8
@@ -84,9 +84,18 @@ export function joinParty(state: State, { secret, name }: CommandBody<'join-part
   if (session.visitors.filter(({ guest, request }) => guest && request).length >= MAX_ASKING_GUESTS)
     throw refusal('too many guests are waiting for an answer. Try again in a moment')
   const own = newSecret(facts)
-  const guest = { hash: hashOf(own), link, name }
+  const guest = { hash: hashOf(own), link, name: unusedName(session, name) }
   addVisitor(session, { id: newPassId(facts), role: 'spectator', request: 'asked', guest })
   return own
+}
+
+/** Numbers a name that another guest has, so that the owner can tell whom they admit or remove. */
+function unusedName(session: Session, name: string): string {
+  const taken = new Set(everybodyOf(session).map(({ guest }) => guest?.name))
+  const stem = name.slice(0, MAX_GUEST_NAME_CHARS - ' 99'.length).toWellFormed()
+  let unused = name
+  for (let number = 2; taken.has(unused); number++) unused = `${stem} ${number}`
+  return unused
 }
 
 /** @throws {NestriError} ERR_GUEST_LINK */

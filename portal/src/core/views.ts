@@ -104,8 +104,11 @@ export function sessionView(state: State, session: Session, facts: Facts): Sessi
 function peopleOf(accounts: Accounts, session: Session, facts: Facts): Pick<SessionView, 'visitors' | 'excluded'> {
   const { visitors, excluded = [] } = session
   const view = (visitor: Visitor): VisitorView => visitorView(accounts, session, visitor, facts)
+  // A friend who was refused would look like somebody who may watch.
+  const isListed = ({ id, isRemoved, request }: Visitor): boolean =>
+    isRemoved !== true && (request !== 'declined' || facts.isPassConnected(id))
   return {
-    visitors: visitors.filter(({ isRemoved }) => isRemoved !== true).map(view),
+    visitors: visitors.filter(isListed).map(view),
     ...(excluded.length > 0 && { excluded: excluded.map(view) }),
   }
 }

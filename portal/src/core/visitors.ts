@@ -18,6 +18,8 @@ import { findPerson, maySee } from './people.ts'
 const MAX_VISITORS = 32
 /** A party's guests leave when its owner has been away for this long. A reload or a restart takes less. */
 const OWNER_AWAY_MS = 2 * MINUTE_MS
+/** How long after leaving the game an open library counts as its owner's presence. A TV may show it all night. */
+const CHOOSING_MS = 10 * MINUTE_MS
 /** What the rules of a game see in a party's guest. */
 const STRANGER = { role: 'player' as const, groups: [] }
 
@@ -125,8 +127,11 @@ export function openParty(person: Person | undefined, nowMs: number): Person['pa
   return party !== undefined && hasDevice && role !== 'waiting' && nowMs < party.until ? party : undefined
 }
 
-export function isOwnerHere({ person, pass }: Session, facts: Facts): boolean {
-  return facts.nowMs - Math.max(facts.pageSeenMs(person), facts.passSeenMs(pass)) < OWNER_AWAY_MS
+/** Whether the owner is in the game, waits for it to start, or has just left it to choose the next one. */
+export function isOwnerHere({ person, pass, readyAt }: Session, facts: Facts): boolean {
+  const playedMs = facts.passSeenMs(pass)
+  const isChoosing = readyAt === undefined || facts.nowMs - Math.max(readyAt, playedMs) < CHOOSING_MS
+  return facts.nowMs - (isChoosing ? Math.max(facts.pageSeenMs(person), playedMs) : playedMs) < OWNER_AWAY_MS
 }
 
 /**

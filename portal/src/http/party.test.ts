@@ -47,3 +47,15 @@ test('guests who leave make room for others, and revoking no link writes nothing
   assert.deepEqual((await ada.view('state')).session?.visitors, [])
   assert.equal(await guest.attempt('read-guest', own), 'ERR_GUEST_LINK')
 })
+
+test('guests who type the same name get a number', async () => {
+  await using site = await Site.open()
+  const [ada, guest] = [await site.invite('Ada'), site.client()]
+  const { secret } = await ada.send('party-link', {})
+  await ada.send('play', { game: 'kart' })
+  for (const name of ['Kim', 'Kim 2', 'Kim']) await guest.send('join-party', { secret, name })
+  assert.deepEqual(
+    (await ada.view('state')).session?.visitors.map(({ guestName }) => guestName),
+    ['Kim (guest)', 'Kim 2 (guest)', 'Kim 3 (guest)'],
+  )
+})

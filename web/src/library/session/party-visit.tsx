@@ -22,15 +22,24 @@ export function PartyVisit({ link }: { link: string }): VNode {
     const [earlierLink, earlier] = remembered(GUEST_KEY)?.split(' ') ?? []
     return earlierLink === link ? earlier : undefined
   })
+  const [wasGuest, setWasGuest] = useState(false)
   const change = (next: string | undefined): void => {
+    setWasGuest(next === undefined)
     remember(GUEST_KEY, next === undefined ? '' : `${link} ${next}`)
     setSecret(next)
   }
-  if (secret === undefined) return <Door link={link} onAsked={change} />
+  if (secret === undefined) return <Door link={link} wasGuest={wasGuest} onAsked={change} />
   return <Guest key={secret} secret={secret} onOver={() => change(undefined)} />
 }
 
-function Door({ link, onAsked }: { link: string; onAsked: (secret: string) => void }): VNode {
+interface DoorProps {
+  link: string
+  /** They were refused or removed, have left, or the session has ended. */
+  wasGuest: boolean
+  onAsked: (secret: string) => void
+}
+
+function Door({ link, wasGuest, onAsked }: DoorProps): VNode {
   const { value, isOver } = usePolled(async () => await send('read-party', { secret: link }), link)
   const [name, setName] = useState(remembered(NAME_KEY) ?? '')
   const ask = (): void => {
@@ -52,6 +61,7 @@ function Door({ link, onAsked }: { link: string; onAsked: (secret: string) => vo
     )
   return (
     <Gate title={`Play with ${value.owner}`}>
+      {wasGuest && <p role="status">You are not in the party now. You can ask again.</p>}
       <Form onSubmit={ask}>
         <Field required label="Your name" maxLength={MAX_GUEST_NAME_CHARS} value={name} onChange={setName} />
         <Button kind="primary">Ask to join</Button>
