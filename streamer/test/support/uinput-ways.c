@@ -28,7 +28,7 @@ static int emit(int to, int type, int code, int value) {
 static int create(const char *style, const char *name) {
   unsigned version = 0;
   uinput = open("/dev/uinput", O_RDWR | O_NONBLOCK);
-  if (ioctl(uinput, UI_GET_VERSION, &version) < 0 || version != 5) return -1;
+  if (uinput < 0 || ioctl(uinput, UI_GET_VERSION, &version) < 0 || version != 5) return -1;
   ioctl(uinput, UI_SET_EVBIT, EV_KEY), ioctl(uinput, UI_SET_EVBIT, EV_ABS), ioctl(uinput, UI_SET_EVBIT, EV_FF);
   ioctl(uinput, UI_SET_KEYBIT, BTN_A), ioctl(uinput, UI_SET_KEYBIT, BTN_START), ioctl(uinput, UI_SET_FFBIT, FF_RUMBLE);
   ioctl(uinput, UI_SET_ABSBIT, ABS_X), ioctl(uinput, UI_SET_ABSBIT, ABS_Y), ioctl(uinput, UI_SET_ABSBIT, ABS_Z);
