@@ -11,7 +11,7 @@ import { gameFile, TestLibrary } from './support/library.ts'
 import { enterTestMachine, HostUser, manifest, roomSpec, says, whileRunning } from './support/machine.ts'
 
 const skip = enterTestMachine(import.meta.url)
-const SMALL = { resources: { requests: { memory: '512Mi' }, limits: { memory: '512Mi' } } }
+const SMALL = { resources: { requests: { memory: '512Mi' }, limits: { memory: '512Mi', cpu: '2' } } }
 const later = (line: string): string => `(until [ -e ~/go ]; do sleep 0.1; done; rm ~/go; ${line}) >/dev/null &`
 
 test('a game that uses too much memory is ended and saves, and player and host read why', { skip }, async () => {
@@ -22,7 +22,7 @@ test('a game that uses too much memory is ended and saves, and player and host r
   }
   for (const [name, line] of Object.entries(ways)) user.put(`Games/${name}.json`, gameFile(name, later(line), SMALL))
   const library = await TestLibrary.open(user)
-  await says(library.launcher, /Note on heap, tmpfs: spec.resources.requests: has no effect without a cluster/)
+  await says(library.launcher, /Note on heap, tmpfs: spec.resources.limits.cpu: has no effect without a cluster/)
   await library.invite('ada')
   for (const name of Object.keys(ways)) {
     await library.play(name, 'ada')
