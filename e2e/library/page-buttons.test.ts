@@ -50,6 +50,10 @@ describe('every button in a game works', { skip: !LONG && 'it runs in npm run ve
         for (const step of path) {
           const button = await until(path.join(' → '), async () => (await buttonsOf(page)).get(step), 10_000)
           await (isTouch ? button.tap() : button.click())
+          // Buttons are found by their position, which a press changes with the next frames.
+          await page.evaluate(async () => {
+            for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame)
+          })
         }
       }
       const paths: string[][] = [[]]
