@@ -32,6 +32,7 @@ async function backToMenu(page: Page): Promise<void> {
     else if (await page.locator('[aria-pressed=true][aria-label=Fn]').isVisible()) await click(page, 'Fn')
     else if (await page.locator('.text-box').isVisible()) await click(page, 'Close')
     else if (await page.locator('[data-arranging=true]').isVisible()) await click(page, 'Done')
+    else if (await page.locator('.stats').isVisible()) await inGameMenu(page, 'Settings', 'Statistics')
     else return true
     return false
   })
