@@ -1,6 +1,6 @@
 module nestri.io/tools/gitops
 
-go 1.26.7
+go 1.27.0
 
 require (
 	github.com/fluxcd/cli-utils v1.2.2

@@ -1,6 +1,6 @@
 module nestri.io/tools/kube-linter
 
-go 1.26.7
+go 1.27.0
 
 require (
 	github.com/BurntSushi/toml v1.2.1 // indirect

@@ -1,6 +1,6 @@
 module nestri.io/tools/oras
 
-go 1.26.7
+go 1.27.0
 
 tool oras.land/oras/cmd/oras
 

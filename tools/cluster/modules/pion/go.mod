@@ -1,6 +1,6 @@
 module nestri.io/tools/pion
 
-go 1.26.7
+go 1.27.0
 
 require github.com/pion/webrtc/v4 v4.2.11
 

@@ -1,6 +1,6 @@
 module nestri.io/tools/prometheus
 
-go 1.26.8
+go 1.27.0
 
 godebug default=go1.26
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which Go builds the tools, and where one comes from when the machine has none. Pure.
 
-/** What is fetched when there is no Go that is new enough: the newest that a go.mod of tools/cluster/modules asks for. */
-export const GO_VERSION = '1.26.8'
+/** What is fetched when there is no Go that is new enough. No go.mod of tools/cluster/modules may ask for a newer one. */
+export const GO_VERSION = '1.27.5'
 
 /** Checksums (h1, as in Go's checksum database) of the toolchains' zips, by Node's name of the processor. */
 export const TOOLCHAINS: Readonly<Record<string, { goArch: string; h1: string }>> = {
-  x64: { goArch: 'amd64', h1: 'h1:ZOmGe1OnfREDMIdb1Qi4G9JSuDPBLGExZMQ4nis1RXM=' },
-  arm64: { goArch: 'arm64', h1: 'h1:sYL/O6MqS68ML0kjsQ36WoYIpJqkw60TxizWUYUKQMc=' },
+  x64: { goArch: 'amd64', h1: 'h1:sPYjVmg/vHAi/rEghTfQ5CSKqd8QbAv6L5gH4KGPkms=' },
+  arm64: { goArch: 'arm64', h1: 'h1:xqtd9UKflCdYzddKKf91/hK230lMTqlPHPimV/aLMlw=' },
 }
 
 const DEFAULT_PROXY = 'https://proxy.golang.org'
