@@ -9,7 +9,7 @@ project(
 )
 # With the assertions, an index out of bounds ends the process before it can reach another player's data.
 add_project_arguments(
-  ['-std=c++2b', '-fno-exceptions', '-Wshadow', '-Wno-missing-field-initializers', '-D_GLIBCXX_ASSERTIONS'],
+  ['-std=c++23', '-fno-exceptions', '-Wshadow', '-Wno-missing-field-initializers', '-D_GLIBCXX_ASSERTIONS'],
   language: 'cpp',
 )
 

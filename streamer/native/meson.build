@@ -11,7 +11,7 @@ project(
 compiler = meson.get_compiler('cpp')
 # Exceptions stay off: errors are return values, and an exception must never cross a C callback.
 # meson 1.0 does not know the name of C++23 for every compiler.
-add_project_arguments('-std=c++2b', language: 'cpp')
+add_project_arguments('-std=c++23', language: 'cpp')
 add_project_arguments(
   compiler.get_supported_arguments('-fno-exceptions', '-Wshadow', '-Wnon-virtual-dtor', '-Wno-missing-field-initializers'),
   language: 'cpp',

@@ -8,7 +8,7 @@ project(
   default_options: ['warning_level=2', 'buildtype=plain', 'unity=on', 'unity_size=10'],
 )
 add_project_arguments(
-  ['-std=c++2b', '-O2', '-fno-exceptions', '-Wshadow', '-Wno-missing-field-initializers', '-DGST_USE_UNSTABLE_API'],
+  ['-std=c++23', '-O2', '-fno-exceptions', '-Wshadow', '-Wno-missing-field-initializers', '-DGST_USE_UNSTABLE_API'],
   language: 'cpp',
 )
 

@@ -10,7 +10,7 @@ if has_32_bits
     depend_files: files('vulkan_abi.h', 'window.h'),
     output: 'nestri-frame-trial-32',
     command: compiler.cmd_array() + frame_args + [
-      '-std=c++2b', '-fno-exceptions', '-s', '-o', '@OUTPUT@', '@INPUT@',
+      '-std=c++23', '-fno-exceptions', '-s', '-o', '@OUTPUT@', '@INPUT@',
     ] + small_args,
     build_by_default: true,
   )

@@ -78,7 +78,7 @@ foreach name, preload : preloads
       depend_files: preload['headers'] + files('interpose.h'),
       output: 'lib' + name + '-32.so',
       command: compiler.cmd_array() + pads_args + [
-        '-std=c++2b', '-fPIC', '-shared', '-fno-exceptions', '-fvisibility=hidden', '-o', '@OUTPUT@', '@INPUT@',
+        '-std=c++23', '-fPIC', '-shared', '-fno-exceptions', '-fvisibility=hidden', '-o', '@OUTPUT@', '@INPUT@',
         '-I' + meson.project_source_root(), '-I' + meson.project_source_root() / shared / '..',
       ] + small_args,
       build_by_default: true,

@@ -11,7 +11,7 @@ project(
 compiler = meson.get_compiler('cpp')
 # As an argument: Debian's meson and newer ones do not agree on the standard's name.
 add_project_arguments(
-  '-std=c++2b',
+  '-std=c++23',
   compiler.get_supported_arguments('-fno-exceptions', '-Wshadow', '-Wnon-virtual-dtor', '-Wno-missing-field-initializers'),
   language: 'cpp',
 )
