@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
-import { compileCache, node24, root } from './setup/paths.mjs'
+import { compileCache, pinnedNode, root } from './setup/paths.mjs'
 import { MEDIA, stepsFor } from './test/phases.mjs'
 
 /** Each with the steps of the set-up whose results it uses, beside packages. */
@@ -56,7 +56,7 @@ function runProgram(name, args) {
   const path = join(root, 'tools', 'bench', 'src', name)
   const env = { NODE_COMPILE_CACHE: compileCache, ...process.env }
   const command = ['--conditions=source', existsSync(`${path}.ts`) ? `${path}.ts` : join(path, 'main.ts'), ...args]
-  const child = spawn(node24, command, { stdio: 'inherit', env })
+  const child = spawn(pinnedNode, command, { stdio: 'inherit', env })
   // The terminal's Ctrl-C reaches the bench too, which ends its programs; we only wait for it.
   process.on('SIGINT', () => undefined)
   process.on('SIGTERM', () => child.kill('SIGTERM'))

@@ -6,7 +6,7 @@ import { programOf } from '../packages/cli/src/index.mjs'
 import { setupOrExit } from './setup.mjs'
 import { becomeProgram, forgetSetupVariables } from './setup/become.mjs'
 import { reportNeeds } from './setup/needs.mjs'
-import { node24, ownProgram } from './setup/paths.mjs'
+import { pinnedNode, ownProgram } from './setup/paths.mjs'
 import { stepsOf } from './setup/steps.mjs'
 import { hasApt } from './setup/system.mjs'
 
@@ -20,7 +20,7 @@ async function examineThisMachine() {
   })
   forgetSetupVariables()
   const program = [...ownProgram('streamer/src/runner/main'), '--doctor']
-  const { status } = spawnSync(node24, [...program, ...args], { stdio: 'inherit' })
+  const { status } = spawnSync(pinnedNode, [...program, ...args], { stdio: 'inherit' })
   process.exit(status ?? 1)
 }
 

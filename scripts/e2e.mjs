@@ -6,7 +6,7 @@
 import { mkdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
-import { node24, root } from './setup/paths.mjs'
+import { pinnedNode, root } from './setup/paths.mjs'
 import { affectedBy, changedOrExit, omissions } from './test/changed.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 import { narrow } from './test/select.mjs'
@@ -127,7 +127,7 @@ function phasesFor({ name, keep, long, files, also, 'beyond-ci': isBeyondCi }) {
     },
   })
   const prepare = (command) => [
-    node24,
+    pinnedNode,
     '--conditions=source',
     '--disable-warning=ExperimentalWarning',
     join(root, 'e2e', 'support', 'cluster', 'prepare-main.ts'),
@@ -164,7 +164,7 @@ function phasesFor({ name, keep, long, files, also, 'beyond-ci': isBeyondCi }) {
 const NODE = 'tools/cluster/test/node/node.test.ts'
 
 function toolsOf({ long }) {
-  const tools = [node24, '--conditions=source', join(root, 'tools', 'cluster', 'src', 'tools', 'main.ts'), ...TOOLS]
+  const tools = [pinnedNode, '--conditions=source', join(root, 'tools', 'cluster', 'src', 'tools', 'main.ts'), ...TOOLS]
   return {
     name: 'tools',
     what: 'the programs of a Kubernetes are there',
@@ -175,7 +175,7 @@ function toolsOf({ long }) {
 
 function imagesOf(what, flags) {
   const images = ['operator', 'relay', 'runner-base', 'runner-demo']
-  const commands = [[node24, join(root, 'scripts', 'images.mjs'), ...flags, ...images]]
+  const commands = [[pinnedNode, join(root, 'scripts', 'images.mjs'), ...flags, ...images]]
   return { name: 'images', what, deadlineMs: PREPARE_WITHIN_MS, commands, covers: ['images'] }
 }
 
@@ -244,7 +244,7 @@ const machineFiles = {
   name: MACHINE,
   what: 'its disk is made',
   deadlineMs: PREPARE_WITHIN_MS,
-  commands: [[node24, join(root, 'scripts', 'machine.mjs')]],
+  commands: [[pinnedNode, join(root, 'scripts', 'machine.mjs')]],
 }
 
 /** What the journeys of FROM_REGISTRY would otherwise build within their deadlines. */
@@ -253,8 +253,8 @@ function registryImages({ build, files, keep }) {
   if (!build && (!isChosen || process.env.KUBECONFIG)) return []
   const { commit } = JSON.parse(readFileSync(join(root, 'e2e', 'released', 'releases.json'), 'utf8')).at(-1)
   const commands = [
-    [node24, join(root, 'scripts', 'images.mjs'), 'runner-common'],
-    [node24, join(root, 'scripts', 'released-images.mjs'), commit],
+    [pinnedNode, join(root, 'scripts', 'images.mjs'), 'runner-common'],
+    [pinnedNode, join(root, 'scripts', 'released-images.mjs'), commit],
   ]
   const covers = FROM_REGISTRY.map(fileOf)
   return [

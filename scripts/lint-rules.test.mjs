@@ -8,7 +8,7 @@ import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import test from 'node:test'
-import { node24, root } from './setup/paths.mjs'
+import { pinnedNode, root } from './setup/paths.mjs'
 
 const IMPORTS = 'eslint(no-restricted-imports)'
 const FOLDERS = ['e2e', 'local', 'packages', 'relay', 'streamer', 'tools', 'view', 'web']
@@ -113,7 +113,7 @@ test('each rule of the project fires where it must and stays silent where it nee
   const tree = await seedTree()
   t.after(() => rm(tree, { recursive: true, force: true }))
   const oxlint = join(root, 'node_modules', 'oxlint', 'bin', 'oxlint')
-  const { stdout, stderr } = spawnSync(node24, [oxlint, '--type-aware', '--format', 'json', ...FOLDERS], {
+  const { stdout, stderr } = spawnSync(pinnedNode, [oxlint, '--type-aware', '--format', 'json', ...FOLDERS], {
     cwd: tree,
     encoding: 'utf8',
   })

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import test from 'node:test'
-import { cacheRoot, node24, root } from './setup/paths.mjs'
+import { cacheRoot, pinnedNode, root } from './setup/paths.mjs'
 
 test("a runner does not take the set-up's variables for slips of its own", () => {
   const env = {
@@ -15,7 +15,10 @@ test("a runner does not take the set-up's variables for slips of its own", () =>
     NESTRI_SKIP_PACKAGES: '1',
     NESTRI_SKIP_SETUP: '1',
   }
-  const { status, stderr } = spawnSync(node24, [join(root, 'scripts/serve.mjs'), 'runner'], { env, encoding: 'utf8' })
+  const { status, stderr } = spawnSync(pinnedNode, [join(root, 'scripts/serve.mjs'), 'runner'], {
+    env,
+    encoding: 'utf8',
+  })
   assert.equal(status, 78, stderr)
   assert.match(stderr, /RELAY_URL= is not valid/)
   assert.doesNotMatch(stderr, /NESTRI_CACHE|NESTRI_SKIP/)
@@ -23,7 +26,7 @@ test("a runner does not take the set-up's variables for slips of its own", () =>
 
 test("the doctor accepts the set-up's variables", () => {
   const env = { PATH: process.env.PATH, NESTRI_CACHE: cacheRoot(), NESTRI_SKIP_SETUP: '1', FRAMERATE: 'fast' }
-  const { stderr } = spawnSync(node24, [join(root, 'scripts/doctor.mjs')], { env, encoding: 'utf8' })
+  const { stderr } = spawnSync(pinnedNode, [join(root, 'scripts/doctor.mjs')], { env, encoding: 'utf8' })
   assert.match(stderr, /FRAMERATE=fast is not valid/)
   assert.doesNotMatch(stderr, /NESTRI_CACHE|NESTRI_SKIP/)
 })

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm start`: answers what needs no set-up, prepares the machine, then becomes the launcher of one room (local/src/main.ts) on
-// Node 24. Arguments and the exit status pass through, and so do signals: to whoever started this, it is the launcher.
+// Node 26. Arguments and the exit status pass through, and so do signals: to whoever started this, it is the launcher.
 
 import { spawnSync } from 'node:child_process'
 import { setupOrExit } from './setup.mjs'
 import { become, forgetSetupVariables, requireNode24 } from './setup/become.mjs'
 import { moonlightNeeds, reportNeeds } from './setup/needs.mjs'
-import { compileCache, node24, ownProgram } from './setup/paths.mjs'
+import { compileCache, pinnedNode, ownProgram } from './setup/paths.mjs'
 import { answer, goalOf } from './start/answer.mjs'
 
 const PARENT_POLL_MS = 500
 const args = process.argv.slice(2)
-const launcher = [node24, ...ownProgram('local/src/main')]
+const launcher = [pinnedNode, ...ownProgram('local/src/main')]
 /**
  * npm, when it runs us: package.json says `exec`, so that no shell stands between. A room ends with it, however it ends, since
  * npm then cannot pass a signal on. Started from a shell we outlive the shell, as with nohup.

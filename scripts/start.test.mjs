@@ -9,7 +9,7 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
-import { node24, root } from './setup/paths.mjs'
+import { pinnedNode, root } from './setup/paths.mjs'
 
 const startScript = join(root, 'scripts', 'start.mjs')
 const kinds = [
@@ -21,7 +21,7 @@ const kinds = [
 function start(nodeArgs, args) {
   const env = { ...process.env, NESTRI_SKIP_SETUP: '1' }
   delete env.npm_lifecycle_event
-  const child = spawn(node24, [...nodeArgs, startScript, ...args], {
+  const child = spawn(pinnedNode, [...nodeArgs, startScript, ...args], {
     env,
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -59,7 +59,7 @@ test('a set-up that is skipped before it ever ran is one sentence', async (t) =>
   }
   for (const args of [['start.mjs'], ['serve.mjs', 'relay']]) {
     const options = { cwd: join(clone, 'scripts'), env: { NESTRI_SKIP_SETUP: '1' }, encoding: 'utf8' }
-    const { status, stderr } = spawnSync(node24, args, options)
+    const { status, stderr } = spawnSync(pinnedNode, args, options)
     assert.match(stderr, /^\S+ is missing: run this once without NESTRI_SKIP_SETUP\n$/)
     assert.equal(status, 1)
   }

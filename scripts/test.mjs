@@ -125,7 +125,7 @@ async function main(options) {
   check(options)
   const startedMs = Date.now()
   let chosen = phasesNamed(options)
-  // Node 24 lists the test files.
+  // Node 26 lists the test files.
   if (options.changed || options.ci) await setupOrExit('node')
   const changed = options.changed ? changedOrExit(options.revision, wrong) : undefined
   if (changed) chosen = affected(chosen, changed, options)

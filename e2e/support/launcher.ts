@@ -100,7 +100,7 @@ interface Process {
 export function descendants(root: number, pattern: RegExp): number[] {
   const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? readProcess(Number(name)) : []))
   const ours = new Set([root])
-  for (let size = 0; size !== ours.size; ) {
+  for (let size = 0; size !== ours.size;) {
     size = ours.size
     for (const { pid, parent } of all) if (ours.has(parent)) ours.add(pid)
   }

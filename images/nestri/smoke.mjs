@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { run } from '../../scripts/setup/command.mjs'
-import { node24, root } from '../../scripts/setup/paths.mjs'
+import { pinnedNode, root } from '../../scripts/setup/paths.mjs'
 import { hasProgram } from '../../scripts/setup/system.mjs'
 
 /** @param {import('../../scripts/images/smoke.mjs').Bench} bench */
@@ -14,6 +14,6 @@ export async function smoke({ start, freePort, until }) {
   assert.ok((await fetch(link.replace('localhost', '127.0.0.1'))).ok)
   // A machine that only builds images may have no browser.
   const player = `${root}/e2e/friends/support/play-main.ts`
-  if (hasProgram('chromium') && existsSync(player)) await run(node24, ['--conditions=source', player, link])
+  if (hasProgram('chromium') && existsSync(player)) await run(pinnedNode, ['--conditions=source', player, link])
   assert.equal(await room.stop(40_000), 0, room.lastLines())
 }

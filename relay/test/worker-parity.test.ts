@@ -100,7 +100,7 @@ function decode(received: Buffer[]): Map<number, Buffer> {
     received.filter((one) => !isRow(one)).map((one) => [seqOf(one), Buffer.from(one)] as [number, Buffer]),
   )
   for (const packet of media.values()) wideSeqOf(packet).fill(0)
-  for (let known = -1; known < media.size; ) {
+  for (let known = -1; known < media.size;) {
     known = media.size
     for (const fec of received.filter(isRow).map((row) => row.subarray(FEC_AT))) {
       const [missing, ...more] = coveredBy(fec).filter((seq) => !media.has(seq))

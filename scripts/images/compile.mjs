@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { makeBundles } from '../setup/bundles.mjs'
 import { run } from '../setup/command.mjs'
-import { node24, root } from '../setup/paths.mjs'
+import { pinnedNode, root } from '../setup/paths.mjs'
 import { closureOf } from './packages.mjs'
 
 const COMPILE_WITHIN_MS = 5 * 60_000
@@ -46,7 +46,7 @@ export async function compile(workspaces) {
     const output = compiledFolder(workspace)
     await rm(output, { recursive: true, force: true })
     const args = [tsc, '--project', join(root, workspace), ...options, '--outDir', output]
-    await run(node24, args, { cwd: root, log: 'image-compile', timeoutMs: COMPILE_WITHIN_MS })
+    await run(pinnedNode, args, { cwd: root, log: 'image-compile', timeoutMs: COMPILE_WITHIN_MS })
     if (workspace === 'streamer') await makeBundles(compiledSources(workspace))
   }
 }

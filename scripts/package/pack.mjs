@@ -7,7 +7,7 @@ import { workerPackageName } from '../setup/worker-package.mjs'
 import { setupOrExit } from '../setup.mjs'
 import { run } from '../setup/command.mjs'
 import { findNpm } from '../setup/npm.mjs'
-import { node24, root } from '../setup/paths.mjs'
+import { pinnedNode, root } from '../setup/paths.mjs'
 import { npmRepository } from './source.mjs'
 import { makeTree } from './tree.mjs'
 
@@ -63,6 +63,6 @@ export function packageFile({ name, version }) {
  */
 export async function packFolder(folder, target) {
   const pack = ['pack', '--pack-destination', target]
-  await run(node24, [await findNpm(), ...pack], { cwd: folder, log: 'package', timeoutMs: 120_000 })
+  await run(pinnedNode, [await findNpm(), ...pack], { cwd: folder, log: 'package', timeoutMs: 120_000 })
   return join(target, packageFile(JSON.parse(await readFile(join(folder, 'package.json'), 'utf8'))))
 }

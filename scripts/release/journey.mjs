@@ -12,7 +12,7 @@ import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { provideImagePackages } from '../images/base.mjs'
 import { openEngine } from '../images/engine.mjs'
-import { cacheRoot, node24, root } from '../setup/paths.mjs'
+import { cacheRoot, pinnedNode, root } from '../setup/paths.mjs'
 import { joinCpus, OWN_CPU, sendImage, writeSbom } from './images.mjs'
 import { provideTool } from './plan.mjs'
 import { Registry } from './registry.mjs'
@@ -158,7 +158,7 @@ const notes = []
 await provideWorker('${goal}', { update: () => undefined, note: (text) => notes.push(text) })
 console.log(notes.join(' '))`
   const options = { env: { ...env, ...variables }, timeout: 120_000 }
-  const { stdout } = await call(node24, ['--input-type=module', '-e', program], options)
+  const { stdout } = await call(pinnedNode, ['--input-type=module', '-e', program], options)
   const link = join(programs, 'node_modules', 'mediasoup', 'worker', 'out', 'Release', 'mediasoup-worker')
   const { origin } = JSON.parse(await readFile(join(await realpath(link), '..', 'about.json'), 'utf8'))
   return { notes: stdout.trim(), origin }
@@ -174,7 +174,7 @@ test("the installed command has our media worker, and begins with upstream's onl
   const home = pathToFileURL(join(prefix, 'lib', 'node_modules', command, 'scripts', 'nestri', 'home.mjs'))
   const print = `console.log((await import('${home.href}')).programFolder())`
   const own = { ...env, XDG_DATA_HOME: join(folder, 'data') }
-  const programs = (await call(node24, ['--input-type=module', '-e', print], { env: own })).stdout.trim()
+  const programs = (await call(pinnedNode, ['--input-type=module', '-e', print], { env: own })).stdout.trim()
 
   // In place of `npm ci`: all packages of the clone, and mediasoup's own, into which the worker is linked.
   const modules = join(programs, 'node_modules')

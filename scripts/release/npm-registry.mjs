@@ -4,12 +4,12 @@
 import { run } from '../setup/command.mjs'
 import { SetupError } from '../setup/errors.mjs'
 import { findNpm } from '../setup/npm.mjs'
-import { node24 } from '../setup/paths.mjs'
+import { pinnedNode } from '../setup/paths.mjs'
 
 const WITHIN_MS = 120_000
 
 async function npm(args, options = {}) {
-  return await run(node24, [await findNpm(), ...args], {
+  return await run(pinnedNode, [await findNpm(), ...args], {
     log: 'release',
     timeoutMs: WITHIN_MS,
     title: 'npm',

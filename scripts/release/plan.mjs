@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { openEngine } from '../images/engine.mjs'
 import { run } from '../setup/command.mjs'
 import { SetupError } from '../setup/errors.mjs'
-import { node24, ownProgram, root } from '../setup/paths.mjs'
+import { pinnedNode, ownProgram, root } from '../setup/paths.mjs'
 import { CPUS, OWN_CPU } from './images.mjs'
 import { checkNpmRegistry } from './npm-registry.mjs'
 import { Registry } from './registry.mjs'
@@ -15,7 +15,7 @@ const BUILT_WITHIN_MS = 20 * 60_000
 /** Every file that has the version, and every other generated one, follows its source. */
 async function checkGenerated() {
   const args = ['--conditions=source', join(root, 'scripts', 'generate.ts'), '--check']
-  await run(node24, args, { cwd: root }).catch(({ tail }) => {
+  await run(pinnedNode, args, { cwd: root }).catch(({ tail }) => {
     throw new SetupError('some files are not of this version', { tail, whatToDo: 'Run npm run generate, and commit.' })
   })
 }
@@ -38,7 +38,7 @@ export async function provideTool(name, progress) {
   const args = ['--disable-warning=ExperimentalWarning', ...ownProgram('tools/cluster/src/tools/main'), '--paths', name]
   const onLine = (line) => progress.update(line)
   progress.start(`the program ${name}`)
-  const output = await run(node24, args, { cwd: root, log: 'release', timeoutMs: BUILT_WITHIN_MS, onLine }).finally(
+  const output = await run(pinnedNode, args, { cwd: root, log: 'release', timeoutMs: BUILT_WITHIN_MS, onLine }).finally(
     () => progress.end('provided'),
   )
   return new RegExp(`^${name}=(.+)$`, 'm').exec(output)[1]

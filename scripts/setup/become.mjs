@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
-import { node24, ownProgram } from './paths.mjs'
+import { pinnedNode, ownProgram } from './paths.mjs'
 
 const SETPRIV = '/usr/bin/setpriv'
 const SETUP_VARIABLES = ['NESTRI_CACHE', 'NESTRI_SKIP_PACKAGES', 'NESTRI_SKIP_SETUP']
@@ -16,8 +16,8 @@ export function forgetSetupVariables() {
 
 /** Ends with a sentence where the set-up was skipped before it ever ran: an `execve` that fails aborts the process. */
 export function requireNode24() {
-  if (existsSync(node24)) return
-  process.stderr.write(`${node24} is missing: run this once without NESTRI_SKIP_SETUP\n`)
+  if (existsSync(pinnedNode)) return
+  process.stderr.write(`${pinnedNode} is missing: run this once without NESTRI_SKIP_SETUP\n`)
   process.exit(1)
 }
 
@@ -58,12 +58,12 @@ function tiedTo(parent, command) {
 }
 
 /**
- * Becomes one of the project's programs, on Node 24.
+ * Becomes one of the project's programs, on Node 26.
  * @param {string} program its path without an ending, such as `tools/cluster/src/main`
  * @param {string[]} args
  * @param {string[]} [nodeArgs] what Node itself is told
  */
 export function becomeProgram(program, args, nodeArgs = []) {
   requireNode24()
-  become([node24, ...nodeArgs, ...ownProgram(program), ...args])
+  become([pinnedNode, ...nodeArgs, ...ownProgram(program), ...args])
 }

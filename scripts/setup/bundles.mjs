@@ -9,7 +9,7 @@ import { createRequire } from 'node:module'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { run } from './command.mjs'
-import { node24, root } from './paths.mjs'
+import { pinnedNode, root } from './paths.mjs'
 
 const SOURCES = join(root, 'streamer', 'src')
 /** Where `ownProgram` of packages/runtime looks for a clone's bundles. */
@@ -27,12 +27,12 @@ export function bundlesAreFresh() {
 }
 
 /**
- * Writes a clone's bundles, or replaces compiled programs by theirs. The bundler needs Node 24, unlike our callers.
+ * Writes a clone's bundles, or replaces compiled programs by theirs. The bundler needs Node 26, unlike our callers.
  * @param {string} [compiled] the folder that tsc made of streamer/src
  */
 export async function makeBundles(compiled) {
   const args = [fileURLToPath(import.meta.url), ...(compiled === undefined ? [] : [compiled])]
-  await run(node24, args, { cwd: root, log: 'bundles', timeoutMs: BUNDLE_WITHIN_MS })
+  await run(pinnedNode, args, { cwd: root, log: 'bundles', timeoutMs: BUNDLE_WITHIN_MS })
 }
 
 /** Writes a clone's bundles, each with the list of its inputs. Programs may be starting meanwhile. */

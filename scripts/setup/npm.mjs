@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Installs the npm packages. npm runs on Node 24 for it: on an older one it leaves out optional packages that want a
+// Installs the npm packages. npm runs on Node 26 for it: on an older one it leaves out optional packages that want a
 // newer Node, and the binaries of the bundler and the linter are such.
 
 import { spawnSync } from 'node:child_process'
@@ -81,13 +81,13 @@ async function downloadNode(folder) {
   }
 }
 
-/** A Node 24 outside node_modules, which npm empties. */
+/** A Node 26 outside node_modules, which npm empties. */
 async function provideNode(progress) {
   const { version } = (await lockedPackages())[`node_modules/node-linux-${arch()}`] ?? {}
   const folder = join(cacheRoot(), 'node', `${version}-${arch()}`)
   const node = join(folder, 'bin', 'node')
   if (spawnSync(node, ['--version'], { encoding: 'utf8' }).stdout?.trim() === `v${version}`) return node
-  progress.update('downloading Node 24')
+  progress.update('downloading Node 26')
   await downloadNode(folder)
   return node
 }

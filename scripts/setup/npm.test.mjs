@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import test from 'node:test'
 import { run } from './command.mjs'
 import { findNpm, installLocked } from './npm.mjs'
-import { node24 } from './paths.mjs'
+import { pinnedNode } from './paths.mjs'
 
 /** What people have set for other projects. */
 const SETTINGS = [
@@ -38,7 +38,7 @@ test('tools for building are installed whatever the user has told npm', async (t
     const saved = Object.fromEntries(Object.keys(settings).map((name) => [name, process.env[name]]))
     Object.assign(process.env, settings)
     try {
-      await installLocked(folder, { npm, node: node24 })
+      await installLocked(folder, { npm, node: pinnedNode })
     } finally {
       for (const [name, value] of Object.entries(saved)) {
         if (value === undefined) delete process.env[name]

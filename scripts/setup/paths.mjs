@@ -20,11 +20,11 @@ export const compileCache = join(root, 'node_modules', '.cache', 'compile')
 /** Output of long steps, one file each. */
 export const logFolder = join(root, 'build', 'log')
 
-/** Node 24 from npm: `npm ci` puts it here. */
-export const node24 = join(root, 'node_modules', '.bin', 'node')
+/** Node 26 from npm: `npm ci` puts it here. */
+export const pinnedNode = join(root, 'node_modules', '.bin', 'node')
 
 /**
- * What Node 24 is told to run one of our programs: TypeScript in a clone, what was compiled of it in an installed package.
+ * What Node 26 is told to run one of our programs: TypeScript in a clone, what was compiled of it in an installed package.
  * @param {string} name from the root, without an extension, e.g. `local/src/main`
  */
 export function ownProgram(name) {

@@ -13,7 +13,7 @@ import { installCommand, missingPackages } from './apt.mjs'
 import { asRoot } from './as-root.mjs'
 import { plainEnvironment, run, withRetries } from './command.mjs'
 import { lockSetup } from './lock.mjs'
-import { cacheRoot, hashOf, node24, root } from './paths.mjs'
+import { cacheRoot, hashOf, pinnedNode, root } from './paths.mjs'
 import { duration } from './progress.mjs'
 import { steps } from './steps.mjs'
 
@@ -47,7 +47,7 @@ test('a set-up that is killed frees the lock', async (t) => {
     await lockSetup(${JSON.stringify(file)}, () => {})
     console.log('held')
     setInterval(() => {}, 1000)`
-  const holder = spawn(node24, ['--input-type=module', '-e', program], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const holder = spawn(pinnedNode, ['--input-type=module', '-e', program], { stdio: ['ignore', 'pipe', 'inherit'] })
   await once(holder.stdout, 'data')
   let waited = false
   const second = lockSetup(file, () => {
@@ -200,7 +200,7 @@ test('a worker that does not do what a worker does is refused before it is used'
       process.exit(3)
     })`
   const env = plainEnvironment({ MEDIASOUP_WORKER_BIN: '/bin/true' })
-  await assert.rejects(run(node24, ['--input-type=module', '-e', program], { env }), (error) =>
+  await assert.rejects(run(pinnedNode, ['--input-type=module', '-e', program], { env }), (error) =>
     error.tail.includes('the mediasoup worker /bin/true fails its DTLS test'),
   )
 })
@@ -235,7 +235,7 @@ test('a folder that belongs to somebody else is named with what to do', async (t
   // Root may write anywhere unless it loses that capability.
   const asOthers =
     process.getuid() === 0 ? ['setpriv', '--bounding-set=-dac_override', '--inh-caps=-dac_override'] : ['env']
-  const [command, ...args] = [...asOthers, node24, '--input-type=module', '-e', program]
+  const [command, ...args] = [...asOthers, pinnedNode, '--input-type=module', '-e', program]
   assert.match(
     await run(command, args),
     new RegExp(`^SetupError ${folder} belongs to another user.*make the clone yours: .*chown -R `),

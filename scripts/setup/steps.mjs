@@ -12,7 +12,7 @@ import { run } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { installNpmPackages, npmRecordMatches } from './npm.mjs'
 import { roomPrograms, systemPackages } from './package-steps.mjs'
-import { hashOf, node24, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
+import { hashOf, pinnedNode, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
 import { provideWorker, workerIsReady } from './worker.mjs'
 
 /** @typedef {'node' | 'start' | 'moonlight' | 'relay' | 'view' | 'images' | 'test' | 'cluster'} Goal */
@@ -32,14 +32,14 @@ import { provideWorker, workerIsReady } from './worker.mjs'
  *   `ended` waits for an earlier step
  */
 
-const NODE_MAJOR = 24
+const NODE_MAJOR = 26
 const BUILD_WITHIN_MS = 15 * 60_000
 /** Kubernetes is large; two slow cores and cold caches included. */
 const KUBERNETES_WITHIN_MS = 45 * 60_000
 
 /** What each goal wants, by the names of steps. */
 export const stepsOf = {
-  /** The npm packages and Node 24, for whoever only asks something: nothing is installed on the system. */
+  /** The npm packages and Node 26, for whoever only asks something: nothing is installed on the system. */
   node: ['npm', 'node'],
   start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'bundles', 'programs'],
   /** `npm start` with `--moonlight`. */
@@ -68,7 +68,7 @@ export const stepsOf = {
 const npmPackages = {
   name: 'npm',
   title: 'npm packages',
-  why: 'dependencies, the compiler, the linter and Node 24 come from npm',
+  why: 'dependencies, the compiler, the linter and Node 26 come from npm',
   whatToDo: 'Check that the npm registry can be reached (npm ping), then run the command again.',
   isDone: npmRecordMatches,
   run: (_goal, progress) => installNpmPackages(progress),
@@ -82,15 +82,15 @@ const node = {
   why: 'the programs need it, and the system may have an older one',
   whatToDo: 'Only x86-64 and arm64 Linux have this package. Remove node_modules and run the command again.',
   async isDone() {
-    const { stdout } = spawnSync(node24, ['--version'], { encoding: 'utf8' })
+    const { stdout } = spawnSync(pinnedNode, ['--version'], { encoding: 'utf8' })
     return stdout?.startsWith(`v${NODE_MAJOR}.`) ?? false
   },
   async run() {
     // npm 9 takes the link away again when it skips the package of the other processor.
     const target = join('..', `node-linux-${arch()}`, 'bin', 'node')
-    await rm(node24, { force: true })
-    await symlink(target, node24)
-    const { error, stdout, stderr } = spawnSync(node24, ['--version'], { encoding: 'utf8' })
+    await rm(pinnedNode, { force: true })
+    await symlink(target, pinnedNode)
+    const { error, stdout, stderr } = spawnSync(pinnedNode, ['--version'], { encoding: 'utf8' })
     if (stdout?.startsWith(`v${NODE_MAJOR}.`)) return
     throw new SetupError(`node_modules/.bin/node is not Node ${NODE_MAJOR}: ${error?.message ?? stdout + stderr}`)
   },
@@ -166,7 +166,7 @@ const viewer = {
     const hash = await viewerHash()
     const aside = join(viewerFolder, 'dist-new')
     const vite = join(root, 'node_modules', 'vite', 'bin', 'vite.js')
-    await run(node24, [vite, 'build', '--outDir', aside, '--emptyOutDir'], {
+    await run(pinnedNode, [vite, 'build', '--outDir', aside, '--emptyOutDir'], {
       cwd: viewerFolder,
       log: 'viewer',
       timeoutMs: BUILD_WITHIN_MS,
@@ -196,7 +196,7 @@ const controlPlane = ['etcd', 'kube-apiserver']
 async function controlPlaneIsThere() {
   if (process.env.KUBEBUILDER_ASSETS) return true
   const args = [...toolsProgram, '--check', ...controlPlane]
-  return spawnSync(node24, args, { cwd: root, stdio: 'ignore', timeout: 60_000 }).status === 0
+  return spawnSync(pinnedNode, args, { cwd: root, stdio: 'ignore', timeout: 60_000 }).status === 0
 }
 
 /** @type {Step} */
@@ -209,7 +209,7 @@ const goModules = {
   async run() {
     const args = [...toolsProgram, '--download', ...controlPlane]
     // Whoever compiles them waits for what is on its way and fetches what is missing: a failure is told there.
-    run(node24, args, { cwd: root, log: 'go-modules', timeoutMs: KUBERNETES_WITHIN_MS }).catch(() => undefined)
+    run(pinnedNode, args, { cwd: root, log: 'go-modules', timeoutMs: KUBERNETES_WITHIN_MS }).catch(() => undefined)
   },
 }
 
@@ -224,7 +224,7 @@ const apiServer = {
   async run(_goal, progress) {
     const onLine = (line) => (line.includes(': built in ') ? progress.note(line) : progress.update(line))
     const options = { cwd: root, log: 'api-server', timeoutMs: KUBERNETES_WITHIN_MS, onLine }
-    await run(node24, [...toolsProgram, ...controlPlane], options)
+    await run(pinnedNode, [...toolsProgram, ...controlPlane], options)
   },
 }
 

@@ -9,7 +9,7 @@ import { dirname, join, resolve } from 'node:path'
 import { plainEnvironment, run } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { explainNeeds, missingNeeds, modulesOf, needs, versionsOf } from './needs.mjs'
-import { cacheRoot, hashOf, node24, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
+import { cacheRoot, hashOf, pinnedNode, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
 import { duration, Progress } from './progress.mjs'
 import { thisSystem } from './system.mjs'
 import { broughtWorker } from './worker-brought.mjs'
@@ -74,7 +74,7 @@ async function smoke(binary) {
   delete env.NODE_TEST_CONTEXT
   const args = ['--test', '--test-reporter=tap', ...ownProgram('relay/test/worker-smoke.test')]
   const options = { cwd: root, log: 'worker', timeoutMs: 60_000, env }
-  const output = await run(node24, args, options).catch(({ tail, log }) => {
+  const output = await run(pinnedNode, args, options).catch(({ tail, log }) => {
     throw new SetupError(`the mediasoup worker ${binary} fails its DTLS test`, { tail, log })
   })
   if (!/^# pass 1$/m.test(output)) throw new SetupError('the DTLS test of the worker did not run', { tail: output })

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
 import { plainEnvironment, run } from './command.mjs'
-import { node24, root } from './paths.mjs'
+import { pinnedNode, root } from './paths.mjs'
 import { aboutWorker, binaryIn, fillFolder, isDue } from './worker-cache.mjs'
 
 const HOUR_MS = 3_600_000
@@ -65,7 +65,7 @@ async function ask(cache, program, env = {}) {
     MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD: '',
     ...env,
   })
-  return (await run(node24, ['--input-type=module', '-e', text], { env: whole })).trim()
+  return (await run(pinnedNode, ['--input-type=module', '-e', text], { env: whole })).trim()
 }
 
 test('images carry our own build, whatever npm start runs', async (t) => {

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
 import { plainEnvironment } from '../setup/command.mjs'
-import { node24, readIfThere, root } from '../setup/paths.mjs'
+import { pinnedNode, readIfThere, root } from '../setup/paths.mjs'
 
 const WITHIN_MS = 20_000
 const LAUNCHER = `import { writeFileSync } from 'node:fs'
@@ -35,7 +35,7 @@ async function makeProject(t) {
   await cp(join(root, 'scripts'), join(folder, 'scripts'), { recursive: true })
   await cp(join(root, 'package.json'), join(folder, 'package.json'))
   await mkdir(join(folder, 'node_modules', '.bin'), { recursive: true })
-  await symlink(node24, join(folder, 'node_modules', '.bin', 'node'))
+  await symlink(pinnedNode, join(folder, 'node_modules', '.bin', 'node'))
   await mkdir(join(folder, 'local', 'src'), { recursive: true })
   await cp(join(root, 'packages/cli/src'), join(folder, 'packages/cli/src'), { recursive: true })
   await writeFile(join(folder, 'local', 'src', 'main.ts'), LAUNCHER)

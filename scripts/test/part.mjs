@@ -3,7 +3,7 @@
 // What a part of `npm run verify:long` is, and the pieces that long-parts.mjs makes them from.
 
 import { join } from 'node:path'
-import { node24, ownProgram, root } from '../setup/paths.mjs'
+import { pinnedNode, ownProgram, root } from '../setup/paths.mjs'
 import { phases } from './phases.mjs'
 import { isLeftOver } from './slow.mjs'
 import { filesWith } from './table.mjs'
@@ -14,7 +14,7 @@ export const MINUTE_MS = 60_000
 export const program = (name, ...args) => [process.execPath, join(root, 'scripts', name), ...args]
 /** @type {(...names: string[]) => string[]} */
 export const tools = (...names) => [
-  node24,
+  pinnedNode,
   '--disable-warning=ExperimentalWarning',
   ...ownProgram('tools/cluster/src/tools/main'),
   ...names,

@@ -11,14 +11,14 @@ import {
   testPackages,
   viewPackages,
 } from '../packages.mjs'
-import { node24, root } from '../setup/paths.mjs'
+import { pinnedNode, root } from '../setup/paths.mjs'
 import { filesOfTier, ROWS } from './table.mjs'
 
 const MINUTE_MS = 60_000
 const bin = (name) => join(root, 'node_modules', '.bin', name)
 /** The type checker and the type-aware linter are Go programs. With fewer garbage collections they take a sixth less time. */
 const GO_PROGRAM = ['env', 'GOGC=400', `GOMEMLIMIT=${Math.max(1_500, Math.round(freemem() / 2 ** 21))}MiB`]
-const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
+const script = (name, ...args) => [pinnedNode, join(root, 'scripts', name), ...args]
 
 /**
  * @typedef {object} Phase
@@ -111,7 +111,7 @@ export const phases = [
     name: 'generate',
     what: 'generated files match their sources',
     deadlineMs: MINUTE_MS,
-    commands: [[node24, '--conditions=source', join(root, 'scripts', 'generate.ts'), '--check']],
+    commands: [[pinnedNode, '--conditions=source', join(root, 'scripts', 'generate.ts'), '--check']],
   },
   {
     name: 'unit',

@@ -7,7 +7,7 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { passOnIdleness } from '../setup/idleness.mjs'
-import { compileCache, logFolder, node24, root } from '../setup/paths.mjs'
+import { compileCache, logFolder, pinnedNode, root } from '../setup/paths.mjs'
 import { batchesOf, writeBatches } from './batches.mjs'
 import { filesToRun } from './select.mjs'
 import { emptyRunProblem, RELEASE_VARIABLE, runsInRelease, skipOptions } from './slow.mjs'
@@ -98,7 +98,7 @@ async function runCounting(name, makeCommand, options, deadlineAtMs, output) {
 /** The command that runs a phase's node:test files. */
 function testCommand({ tests: { timeoutMs, nodeFlags = [] } }, files, options, summary) {
   return [
-    node24,
+    pinnedNode,
     ...nodeFlags,
     '--conditions=source',
     '--disable-warning=ExperimentalWarning',

@@ -4,17 +4,17 @@
 import { spawnSync } from 'node:child_process'
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { node24, root } from '../setup/paths.mjs'
+import { pinnedNode, root } from '../setup/paths.mjs'
 
 /**
- * The files that globs match, glob by glob. Node 24 expands them, because this process may be an older Node.
+ * The files that globs match, glob by glob. Node 26 expands them, because this process may be an older Node.
  * @param {readonly string[]} globs
  * @returns {string[]}
  */
 export function expand(globs) {
   const program =
     "console.log([...new Set(process.argv.slice(1).flatMap((glob) => require('node:fs').globSync(glob).sort()))].join('\\n'))"
-  const { stdout } = spawnSync(node24, ['-e', program, ...globs], { cwd: root, encoding: 'utf8' })
+  const { stdout } = spawnSync(pinnedNode, ['-e', program, ...globs], { cwd: root, encoding: 'utf8' })
   return stdout.split('\n').filter((file) => file !== '')
 }
 

@@ -91,9 +91,7 @@ export interface MoonlightRumble {
 
 /** The code of `ended` is 0 if the host ended the stream normally. */
 export type MoonlightEvent =
-  | { type: 'starting' }
-  | ({ type: 'rumble' } & MoonlightRumble)
-  | { type: 'ended'; code: number }
+  { type: 'starting' } | ({ type: 'rumble' } & MoonlightRumble) | { type: 'ended'; code: number }
 
 /** Sticks range from -32768 to 32767, and up is positive. Triggers range from 0 to 255. */
 export interface MoonlightGamepad {

@@ -136,8 +136,7 @@ export function formatRoomProblems(file: string, problems: readonly RoomProblem[
 }
 
 type OneRoom =
-  | { ok: true; document: Document.Parsed; value: unknown; notes: string[] }
-  | { ok: false; problems: RoomProblem[] }
+  { ok: true; document: Document.Parsed; value: unknown; notes: string[] } | { ok: false; problems: RoomProblem[] }
 
 /** The room among what a file holds for a cluster. */
 function oneRoom({ documents, lines }: Documents): OneRoom {

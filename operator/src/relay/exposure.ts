@@ -23,21 +23,15 @@ export interface ExposureEntry {
 }
 
 export type ExposureResult =
-  | { kind: 'known'; entry: ExposureEntry }
-  | { kind: 'waiting'; reason: ExposureWait; service: string }
+  { kind: 'known'; entry: ExposureEntry } | { kind: 'waiting'; reason: ExposureWait; service: string }
 
 /** Where the page of all pods is reached. */
 export type PageAddress =
-  | { kind: 'known'; address: string; port: number }
-  | Extract<ExposureResult, { kind: 'waiting' }>
+  { kind: 'known'; address: string; port: number } | Extract<ExposureResult, { kind: 'waiting' }>
 
 /** `ServicePending`: not stored yet; the others say what the Service or the cluster lacks. */
 export type ExposureWait =
-  | 'ServicePending'
-  | 'NodePortPending'
-  | 'LoadBalancerPending'
-  | 'ClusterIPPending'
-  | 'NoNodeAddress'
+  'ServicePending' | 'NodePortPending' | 'LoadBalancerPending' | 'ClusterIPPending' | 'NoNodeAddress'
 
 export interface ExposureFrom {
   relay: Relay

@@ -41,7 +41,7 @@ export class BatchSender implements Disposable {
     this.#isSending = true
     // Keys that are added in the same tick share a batch.
     await Promise.resolve()
-    for (let attempt = 0; this.#pending.size > 0 && !signal.aborted; ) {
+    for (let attempt = 0; this.#pending.size > 0 && !signal.aborted;) {
       const keys = [...this.#pending].slice(0, maxKeys)
       for (const key of keys) this.#pending.delete(key)
       try {

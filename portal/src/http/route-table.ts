@@ -33,14 +33,7 @@ export interface Route {
 }
 
 export type GetPath =
-  | 'me'
-  | 'events'
-  | 'game'
-  | 'covers/:id'
-  | 'saves-file'
-  | 'oidc-login'
-  | 'oidc-callback'
-  | 'proxy-login'
+  'me' | 'events' | 'game' | 'covers/:id' | 'saves-file' | 'oidc-login' | 'oidc-callback' | 'proxy-login'
 export type RoutePath = GetPath | Command
 
 const BODY_CHARS = 4_096

@@ -37,7 +37,7 @@ export function forwardIceTcp(client: Socket, findWorker: FindWorker): void {
 
 /** Our half of a binding request's USERNAME (RFC 8445 §7.2.2); empty if it has none. Pure. */
 export function usernameOf(stun: Buffer): string {
-  for (let at = STUN_HEADER_BYTES; at + 4 <= stun.length; ) {
+  for (let at = STUN_HEADER_BYTES; at + 4 <= stun.length;) {
     const length = stun.readUInt16BE(at + 2)
     if (stun.readUInt16BE(at) === USERNAME) return stun.toString('latin1', at + 4, at + 4 + length).split(':')[0] ?? ''
     at += 4 + Math.ceil(length / 4) * 4

@@ -34,7 +34,7 @@ async function environment() {
     NESTRI_CACHE: '/cache/nestri',
     npm_config_cache: '/cache/npm',
     ...Object.fromEntries(network),
-    // Node 24 has a list of its own, which lacks the authority of a company's proxy.
+    // Node 26 has a list of its own, which lacks the authority of a company's proxy.
     ...(hasOwnCertificates && { NODE_EXTRA_CA_CERTS: CERTIFICATES }),
   }
 }

@@ -101,7 +101,7 @@ async function measure(game: Game, count: number): Promise<Row[]> {
 async function frameGapsMs(): Promise<number[]> {
   await using socket = createSocket('udp4')
   const timesMs: number[] = []
-  for (const endMs = performance.now() + WINDOW_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + WINDOW_MS; performance.now() < endMs;) {
     socket.send('VERSION\n', COMMAND_PORT, '127.0.0.1')
     await once(socket, 'message', { signal: AbortSignal.timeout(10_000) })
     timesMs.push(performance.now())

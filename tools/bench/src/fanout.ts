@@ -65,7 +65,7 @@ async function measurePair(host?: RelayHost): Promise<Pair> {
   await wait(options.warmUpSeconds * 1000)
   let spectators = 0
   const joinUpTo = async (count: number): Promise<void> => {
-    for (; spectators < count; ) {
+    for (; spectators < count;) {
       const batch = Math.min(JOINS_AT_ONCE, count - spectators)
       await Promise.all(Array.from({ length: batch }, async () => await receivers.join(relay, ROOM, 'spectator')))
       spectators += batch

@@ -76,7 +76,7 @@ export function parseRtp(bytes: Uint8Array): RtpPacket | undefined {
 function readExtensions(block: Uint8Array, profile: number, into: Map<number, Uint8Array>): void {
   const twoByte = (profile & 0xfff0) === 0x1000
   if (profile !== ONE_BYTE_PROFILE && !twoByte) return
-  for (let i = 0; i < block.length; ) {
+  for (let i = 0; i < block.length;) {
     const first = block[i] ?? 0
     if (first === 0) {
       i++
@@ -100,7 +100,7 @@ function h264Types(payload: Uint8Array): number[] {
   if (type === 28) return ((payload[1] ?? 0) & 0x80) === 0 ? [] : [(payload[1] ?? 0) & 0x1f]
   if (type !== 24) return [type]
   const types: number[] = []
-  for (let i = 1; i + 2 < payload.length; ) {
+  for (let i = 1; i + 2 < payload.length;) {
     const size = ((payload[i] ?? 0) << 8) | (payload[i + 1] ?? 0)
     types.push((payload[i + 2] ?? 0) & 0x1f)
     i += 2 + size

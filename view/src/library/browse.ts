@@ -109,7 +109,7 @@ export class LibraryBrowser {
   }
 
   async #choose(): Promise<Entry> {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const { state, games = [] } = this.#seen
       const entries = state === undefined ? [] : entriesOf(state, games)
       position = Math.max(0, Math.min(position, entries.length - 1))

@@ -9,13 +9,7 @@ import type { Notification, InputRules, Surface, WindowRequest } from './contrac
 import type { Stage } from './watchdog.ts'
 
 export type NativeEvent =
-  | Notification
-  | 'connection'
-  | 'candidate'
-  | 'format'
-  | 'copied'
-  | 'network-error'
-  | 'decoder-error'
+  Notification | 'connection' | 'candidate' | 'format' | 'copied' | 'network-error' | 'decoder-error'
 
 /** Counts since the start, `missedPackets` since that of the connection; times of each frame since the last call. */
 export type Counts = Record<

@@ -47,7 +47,7 @@ async function* contentOf(file: string, listed: { bytes: number; inode: number }
   await using handle = await open(file, constants.O_NOFOLLOW | constants.O_NONBLOCK)
   const { size, ino } = await handle.stat()
   if (size !== listed.bytes || ino !== listed.inode) throw new Error(`${file} has changed during the push`)
-  for (let left = size; left > 0; ) {
+  for (let left = size; left > 0;) {
     const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(Math.min(left, READ_BYTES)))
     if (bytesRead === 0) throw new Error(`${file} has changed during the push`)
     left -= bytesRead

@@ -32,7 +32,7 @@ export async function pngProblem(bytes: Buffer): Promise<string | undefined> {
 /** The compressed pixels, if all chunks up to the last one are intact. */
 function imageData(bytes: Buffer): Buffer | undefined {
   const parts: Buffer[] = []
-  for (let at = SIGNATURE_BYTES; at + FRAME_BYTES <= bytes.length; ) {
+  for (let at = SIGNATURE_BYTES; at + FRAME_BYTES <= bytes.length;) {
     const next = at + FRAME_BYTES + bytes.readUInt32BE(at)
     if (next > bytes.length) return undefined
     const type = bytes.toString('latin1', at + 4, at + 8)

@@ -90,7 +90,7 @@ export class ThumbnailServer {
 
   async #get(path: readonly string[], maxBytes: number): Promise<Buffer> {
     let url = new URL([this.#base, ...path.map((name) => encodeURIComponent(name.toWellFormed()))].join('/'))
-    for (let redirects = 0, retries = 0; ; ) {
+    for (let redirects = 0, retries = 0; ;) {
       const answer = await this.#request(url, maxBytes)
       if (Buffer.isBuffer(answer)) return answer
       const { status, headers } = answer

@@ -124,7 +124,7 @@ async function writeChecked(write: BackupWriter['write'], output: Writable, disk
 async function checksumOf(file: string, signal: AbortSignal): Promise<number> {
   await using handle = await open(file)
   const space = Buffer.allocUnsafe(QUEUE_BYTES)
-  for (let checksum = 0; ; ) {
+  for (let checksum = 0; ;) {
     signal.throwIfAborted()
     const { bytesRead } = await handle.read(space)
     if (bytesRead === 0) return checksum

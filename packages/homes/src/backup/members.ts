@@ -131,7 +131,7 @@ export async function* membersOf(chunks: AsyncIterable<Buffer>, options: ReadOpt
   const source = chunks[Symbol.asyncIterator]()
   const reader = new ByteReader(source)
   try {
-    for (let previous = ''; ; ) {
+    for (let previous = ''; ;) {
       const member = await readMember(reader, previous, options)
       if (member === undefined) break
       const end = reader.position + padded(member.sizeBytes)

@@ -82,7 +82,7 @@ export class Folder implements Disposable {
     using file = this.openFile(name)
     const { descriptor, stats } = file
     if (!stats.isFile() || stats.size !== bytes) throw changed()
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       const chunk = reused?.subarray(0, left) ?? Buffer.allocUnsafe(Math.min(left, CHUNK_BYTES))
       const count = fs.readSync(descriptor, chunk)
       if (count === 0) throw changed()

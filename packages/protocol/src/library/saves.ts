@@ -192,13 +192,7 @@ export interface HomeView {
 }
 
 type JobCommand =
-  | 'read-saves'
-  | 'restore-saves'
-  | 'attach-saves'
-  | 'download-saves'
-  | 'upload-saves'
-  | 'measure-home'
-  | 'delete-home'
+  'read-saves' | 'restore-saves' | 'attach-saves' | 'download-saves' | 'upload-saves' | 'measure-home' | 'delete-home'
 
 export interface SavesResults extends Record<JobCommand, { job: string }> {
   /**

@@ -37,17 +37,7 @@ export interface LagStats {
 }
 
 export type LagCause =
-  | 'none'
-  | 'unknown'
-  | 'background'
-  | 'loss'
-  | 'rtt'
-  | 'input'
-  | 'decoder'
-  | 'encoder'
-  | 'jitter'
-  | 'game'
-  | 'bitrate'
+  'none' | 'unknown' | 'background' | 'loss' | 'rtt' | 'input' | 'decoder' | 'encoder' | 'jitter' | 'game' | 'bitrate'
 
 export interface Lag {
   cause: LagCause

@@ -39,8 +39,7 @@ export interface DesktopWindow {
 }
 
 export type WindowAction =
-  | { kind: 'unmaximize' | 'restore'; window: number }
-  | { kind: 'move' | 'resize'; window: number; rect: Rect }
+  { kind: 'unmaximize' | 'restore'; window: number } | { kind: 'move' | 'resize'; window: number; rect: Rect }
 
 /** The size that each window needs, for those that do not fit into the stream's size. */
 export type Oversized = ReadonlyMap<number, Resolution>

@@ -91,8 +91,7 @@ async function boot(prefix: string, wine: string, env: Variables): Promise<void>
   // Wine's server writes the registry when it exits.
   const isRunning = (): boolean =>
     listProcesses().some(({ pid }) => environmentOf(pid)['WINEPREFIX']?.startsWith(prefix))
-  for (const endMs = performance.now() + SERVER_EXIT_MS; isRunning() && performance.now() < endMs; )
-    await pause(POLL_MS)
+  for (const endMs = performance.now() + SERVER_EXIT_MS; isRunning() && performance.now() < endMs;) await pause(POLL_MS)
   const registry = join(prefix, 'system.reg')
   const text = fs.existsSync(registry) ? fs.readFileSync(registry, 'latin1') : ''
   const said = fs.readFileSync(log, 'utf8').trim().split('\n').at(-1)

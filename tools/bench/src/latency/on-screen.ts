@@ -50,7 +50,7 @@ export async function watchScreen(screen: Screen, seconds: number): Promise<Show
   const [agesMs, timesMs]: [number[], number[]] = [[], []]
   const never = new Int32Array(new SharedArrayBuffer(4))
   let [last, lookedMs] = [screen.clock(), performance.now()]
-  for (const endMs = lookedMs + 1_000 * seconds; lookedMs < endMs; ) {
+  for (const endMs = lookedMs + 1_000 * seconds; lookedMs < endMs;) {
     // A timer for each look would take a tenth of a core from those who are measured.
     for (let look = 0; look < LOOKS_IN_A_ROW; look++) {
       Atomics.wait(never, 0, 0, POLL_MS)

@@ -150,7 +150,7 @@ export async function play(
   const rate = capacityKbps === undefined ? {} : { [isUplink ? 'rateToRelayKbps' : 'rateKbps']: capacityKbps }
   const steady = { ...CLEAN_LINE, ...base, ...impairment, ...rate }
   impair(steady)
-  for (const endMs = Date.now() + ms; Date.now() < endMs; ) {
+  for (const endMs = Date.now() + ms; Date.now() < endMs;) {
     if (periodic !== undefined) {
       impair(periodic.impairment)
       await wait(periodic.ms)

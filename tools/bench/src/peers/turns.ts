@@ -124,7 +124,7 @@ async function watch(
 
 async function press(page: Page, key: string, { seconds }: RoomTimes): ReturnType<typeof takeRecording> {
   await takeRecording(page)
-  for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs;) {
     await wait(BETWEEN_KEYS_MS.least + BETWEEN_KEYS_MS.random * Math.random())
     await page.keyboard.press(key)
   }

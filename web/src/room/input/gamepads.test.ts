@@ -90,7 +90,7 @@ class Desk {
   wait(ms: number): string[] {
     const end = this.#nowMs + ms
     const before = this.sent.length
-    for (; this.#timer !== undefined && this.#timer.atMs <= end; ) {
+    for (; this.#timer !== undefined && this.#timer.atMs <= end;) {
       const { atMs, callback } = this.#timer
       this.#timer = undefined
       this.#nowMs = atMs

@@ -67,7 +67,7 @@ export function zippedHead(
 
 function membersOf(directory: Buffer): Member[] {
   const members: Member[] = []
-  for (let at = 0; directory.readUInt32LE(at) === ENTRY.magic; ) {
+  for (let at = 0; directory.readUInt32LE(at) === ENTRY.magic;) {
     const entry = directory.subarray(at)
     const [name = 0, extra = 0, comment = 0] = ENTRY.lengths.map((field) => entry.readUInt16LE(field))
     members.push({ name: entry.toString('utf8', ENTRY.name, ENTRY.name + name), entry })

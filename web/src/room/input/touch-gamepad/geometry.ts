@@ -18,14 +18,7 @@ export interface Box extends Point, Size {}
 
 /** Stored positions have these names. */
 export type PartName =
-  | 'left-top'
-  | 'right-top'
-  | 'middle'
-  | 'directions'
-  | 'right-directions'
-  | 'face'
-  | 'left-stick'
-  | 'right-stick'
+  'left-top' | 'right-top' | 'middle' | 'directions' | 'right-directions' | 'face' | 'left-stick' | 'right-stick'
 
 export interface Part extends Box {
   name: PartName
