@@ -88,6 +88,10 @@ test('a wrong archive is refused with its cause, and changes nothing', async () 
     ['echo text >../up', /not a .tar.gz or .zip/],
     ['head -c -4 ../file >../up', /damaged or incomplete/],
     ['zcat <../file | head -c 1024 >../up', /damaged or incomplete/],
+    [
+      'tar -cf ../up *.json home/save; dd if=/dev/zero of=../up bs=512 count=1 conv=notrunc status=none seek=$(tar -Rtf ../up | sed -nE "s/block ([0-9]+): home.*/\\1/p")',
+      /a header is empty/,
+    ],
     ['gzip <../file >../up', /damaged or incomplete/],
     [
       `python3 -c "import zipfile; zipfile.ZipFile('../up', 'w').write('home/save')"; sed -i s/precious/precioux/ ../up`,
@@ -104,6 +108,7 @@ test('a wrong archive is refused with its cause, and changes nothing', async () 
     [`mkdir layers; ln -s other layers/kart; ${tar}`, /leads outside/],
     [`ln -s a home/link; ${tar} --transform s,home/save,home/link/save,`, /behind a link/],
     [`mkfifo home/fifo; ${tar}`, /special file/],
+    [`truncate -s 1M home/holes; ${tar} --sparse --format=posix`, /special file/],
     ['truncate -s 1G home/big; tar -c home/big | head -c 9999 >../up', /larger than 128 MiB/],
   ] as const) {
     home.sh(`rm -rf work; cp -r My* work; cd work; ${script}`)

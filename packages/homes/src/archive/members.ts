@@ -9,9 +9,10 @@ import { NestriError } from '@nestri/protocol'
 import { maxArchiveBytes } from '@nestri/protocol/library'
 import type { SavesLimits } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
-import { Parser } from 'tar/parse'
-import type { ReadEntry } from 'tar/read-entry'
+import { Parser } from 'tar'
+import type { EntryData, ParseEvent } from 'tar'
 import type { Content, Draft, Store } from '../copies/store.ts'
+import { TAR_BLOCK_BYTES } from '../files/opaque.ts'
 import { refusal } from '../files/problems.ts'
 import { checkLimits } from '../files/snapshot.ts'
 import type { Tree } from '../files/tree.ts'
@@ -70,39 +71,51 @@ function explained(error: unknown): unknown {
   return refusal(`the archive is damaged or incomplete (${messageOf(error)})`)
 }
 
-/** The parser calls its listeners within `write`, so what they throw ends the loop. */
 async function readTar(chunks: AsyncIterable<Buffer>, tree: Tree, store: Store): Promise<Members> {
   const members: Members = new Map()
   const tally = new Tally(tree.limits)
   using drafts = new DisposableStack()
-  const ended: [ReadEntry, Draft?][] = []
-  const onEntry = (entry: ReadEntry): void => {
-    tally.add(entry.path, entry.size, entry.linkpath)
-    if (entry.type === 'File' || entry.type === 'OldFile') {
-      store.requireSpace(entry.size)
-      const draft = drafts.use(store.draft())
-      entry.on('end', () => ended.push([entry, draft])).on('data', draft.write)
-    } else if (entry.type !== 'Directory') ended.push([entry])
-    entry.resume()
+  let file: { name: string; draft: Draft } | undefined
+  for await (const event of tarEvents(chunks, tree)) {
+    if (event.type === 'entry') {
+      const { entry } = event
+      tally.add(entry.path, entry.size, entry.linkpath)
+      if (entry.type === 'File' || entry.type === 'OldFile') {
+        store.requireSpace(entry.size)
+        file = { name: plainName(entry.path), draft: drafts.use(store.draft()) }
+      } else if (entry.type !== 'Directory') members.set(plainName(entry.path), linked(entry, members))
+    } else if (event.type === 'body') file?.draft.write(event.data)
+    else if (file !== undefined) {
+      members.set(file.name, await file.draft.finish())
+      file = undefined
+    }
   }
-  let isComplete = false
-  let bytes = 0
-  // The ratio refuses a second compression inside, whose output we could not count.
-  const parser = new Parser({ strict: true, zstd: false, maxDecompressionRatio: 0, onReadEntry: onEntry })
-  parser.on('ignoredEntry', onEntry).on('eof', () => (isComplete = true))
-  for await (const chunk of chunks) {
-    if ((bytes += chunk.length) > maxArchiveBytes(tree.limits)) checkLimits(0, bytes, tree.limits)
-    // The rest is still read, for gzip's checksum.
-    if (!isComplete) parser.write(chunk)
-    for (const [entry, draft] of ended.splice(0))
-      members.set(plainName(entry.path), (await draft?.finish()) ?? linked(entry, members))
-    await tree.pause()
-  }
-  if (!isComplete) throw new Error('its end is missing')
   return members
 }
 
-function linked({ path, type, linkpath = '' }: ReadEntry, members: Members): Member {
+/** @throws if the archive is damaged or too long, or does not end with two blocks of zeros */
+async function* tarEvents(chunks: AsyncIterable<Buffer>, tree: Tree): AsyncGenerator<ParseEvent> {
+  const parser = new Parser({ strict: true })
+  let hasEnded = false
+  let bytes = 0
+  // What follows the end is still read, for gzip's checksum.
+  for await (const chunk of chunks) {
+    const start = bytes
+    if ((bytes += chunk.length) > maxArchiveBytes(tree.limits)) checkLimits(0, bytes, tree.limits)
+    parser.push(chunk)
+    for (let event = parser.next(); event !== undefined; event = parser.next()) {
+      if (event.type === 'end') hasEnded = true
+      else yield event
+    }
+    // The parser stops at the first block of zeros, which may also be a header that was wiped.
+    const [from, to] = [0, TAR_BLOCK_BYTES].map((more) => Math.max(0, parser.offset + more - start))
+    if (hasEnded && chunk.subarray(from, to).some((byte) => byte !== 0)) throw new Error('a header is empty')
+    await tree.pause()
+  }
+  if (!hasEnded || bytes < parser.offset + TAR_BLOCK_BYTES) throw new Error('its end is missing')
+}
+
+function linked({ path, type, linkpath = '' }: EntryData, members: Members): Member {
   const member = type === 'SymbolicLink' ? { target: linkpath } : members.get(plainName(linkpath))
   if (member === undefined) throw refusal(`${path} is a special file, or leads outside the saved games`)
   return member

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Splits a pax archive into members without re-encoding them. The npm package `tar` only writes our headers: its reader
-// would lose sparse files and names that are not UTF-8, and takes a file for a folder if byte 100 of its path is a slash.
+// would lose sparse files and names that are not UTF-8.
 
-import { Header } from 'tar/header'
-import { Pax } from 'tar/pax'
+import { Header, Pax } from 'tar'
 import { TAR_BLOCK_BYTES } from '../files/opaque.ts'
 
 const MAX_PAX_BYTES = 1024 ** 2

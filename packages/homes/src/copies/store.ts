@@ -20,7 +20,7 @@ const MAX_NAMES = 2_000_000
 export type Content = Pick<FileEntry, 'hash' | 'bytes'>
 
 export interface Draft extends Disposable {
-  write: (chunk: Buffer) => void
+  write: (chunk: Uint8Array) => void
   finish: () => Promise<Content>
 }
 

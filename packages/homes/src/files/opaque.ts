@@ -16,25 +16,24 @@ function recordOf(isOpaque: boolean): string {
 
 /** Says for each of the folders below `root` whether it is opaque. */
 export async function readOpaque(root: Folder, paths: readonly string[]): Promise<boolean[]> {
-  const { Parser } = await import('tar/parse')
+  const { Parser } = await import('tar')
   const names = Buffer.from(paths.map((path) => `./${path}\0`).join(''), 'latin1')
   const archive = await root.run('tar', ['--create', ...OPTIONS, '--no-recursion', '--null', '--files-from=-'], names)
   const flags: boolean[] = []
-  let header = ''
-  const parser = new Parser({
-    onReadEntry: (entry) => {
-      flags.push(header.includes(recordOf(true)))
-      header = ''
-      entry.resume()
-    },
-  })
-  parser.on('meta', (text: string) => (header = text)).end(archive)
+  const parser = new Parser()
+  parser.push(archive)
+  // The parser drops pax records that it does not know, so we search the bytes before each member's own header.
+  for (let start = 0, event = parser.next(); event !== undefined; event = parser.next()) {
+    if (event.type === 'entry')
+      flags.push(archive.subarray(start, parser.offset - TAR_BLOCK_BYTES).includes(recordOf(true)))
+    start = parser.offset
+  }
   return flags
 }
 
 /** Marks a folder as opaque, or as not opaque. Its mode and owner stay. */
 export async function setOpaque(folder: Folder, isOpaque: boolean): Promise<void> {
-  const { Header } = await import('tar/header')
+  const { Header } = await import('tar')
   const record = recordOf(isOpaque)
   folder.allowWriting()
   const { mode, uid, gid, mtime } = folder.stat('.') ?? {}

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addRegistryChanges, isWholeRegistry, registryChanges, withRegistryChanges } from './registry.ts'
 
 const HEAD = 'WINE REGISTRY Version 2\n;; All keys relative to \\\\Machine\n\n#arch=win64\n'
@@ -37,7 +37,7 @@ function read(text: string): Model {
   return values
 }
 
-test("a player's changes win over a patch, and everything else of the patch arrives", () => {
+test("a player's changes win over a patch, and everything else of the patch arrives", async () => {
   const check = (base: Model, played: Model, patched: Model): void => {
     const changes = registryChanges(written(base), written(played, 2))
     const merged = withRegistryChanges(written(patched, 3), changes)
@@ -48,10 +48,10 @@ test("a player's changes win over a patch, and everything else of the patch arri
     assert.deepEqual(read(merged), Object.fromEntries(wanted))
     assert.ok(isWholeRegistry(merged))
   }
-  fc.assert(fc.property(model, model, model, check), { seed: 77, numRuns: 300 })
+  await fc.assert(fc.property(model, model, model, check), { seed: 77, numRuns: 300 })
 })
 
-test('the sum of two installers has the effect of both in turn', () => {
+test('the sum of two installers has the effect of both in turn', async () => {
   const check = (base: Model, first: Model, second: Model): void => {
     const sum = addRegistryChanges(
       registryChanges(written(base), written(first)),
@@ -59,7 +59,7 @@ test('the sum of two installers has the effect of both in turn', () => {
     )
     assert.deepEqual(read(withRegistryChanges(written(base), sum)), { ...second })
   }
-  fc.assert(fc.property(model, model, model, check), { seed: 78, numRuns: 300 })
+  await fc.assert(fc.property(model, model, model, check), { seed: 78, numRuns: 300 })
 })
 
 test('times, devices and the case of names are no changes', () => {

@@ -3,7 +3,7 @@
 // Pure.
 
 import { createHash } from 'node:crypto'
-import { Header } from 'tar/header'
+import { Header } from 'tar'
 
 export interface ImageFile {
   /** Path inside of the image, without a leading slash. */
