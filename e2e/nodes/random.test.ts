@@ -2,7 +2,7 @@
 // Thirty random faults during play. E2E_SEED chooses other ones.
 
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as faults from '../support/nodes/faults.ts'
 import { poll } from '../support/nodes/installation.ts'
 import { assertWhole, startPlaying, threeNodes } from '../support/nodes/scene.ts'
@@ -20,7 +20,7 @@ const KINDS = {
   'a node is cut off': async (roll: number) => await faults.nodeIsCutOff(scene, `node${1 + (roll % 2)}`, roll * 1000),
 }
 const choice = fc.tuple(fc.constantFrom(...Object.entries(KINDS)), fc.integer({ min: 10, max: 180 }))
-const chosen = fc.sample(choice, { seed, numRuns: 30, unbiased: true })
+const chosen = await fc.sample(fc.noBias(choice), { seed, numRuns: 30 })
 
 /** All objects, without the random parts of their names. */
 async function inventory(): Promise<string> {

@@ -6,7 +6,7 @@ import { mkdtempDisposable, readdir, readFile, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { AnyObject } from '@nestri/deploy'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { relayIs, relayObject, roomIs } from '../support/cluster/rooms.ts'
 import { openNamespace, runLocal } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
@@ -45,7 +45,7 @@ step('sign-ins, links, sleep and the save are back after a restore in random ord
   assert.deepEqual(await readdir(volumes), [])
 
   await runLocal('cp', ['-a', `${backup.path}/.`, volumes])
-  const [shuffled = []] = fc.sample(fc.shuffledSubarray(objects, { minLength: objects.length }), {
+  const [shuffled = []] = await fc.sample(fc.shuffledSubarray(objects, { minLength: objects.length }), {
     seed: 1,
     numRuns: 1,
   })

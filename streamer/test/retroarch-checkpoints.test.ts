@@ -7,7 +7,7 @@ import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RetroArchConfig } from '../src/runner/launcher/retroarch/config-file.ts'
 import { EACH_FRAME, Player, SAVED, SOON } from './support/retroarch-player.ts'
 
@@ -80,7 +80,7 @@ test('a game that writes its battery memory in every frame never boots or goes b
     assert.ok(position >= stored, `it went back from ${stored} to ${position}`)
   }
   const numRuns = process.env['NESTRI_TEST_LONG'] === '1' ? 60 : 3
-  await fc.assert(fc.asyncProperty(run, killAndContinue), { seed: 47, numRuns, endOnFailure: true })
+  await fc.assert(fc.property(run, killAndContinue), { seed: 47, numRuns, endOnFailure: true })
 })
 
 test('a game that is closed while its state loads never boots or goes back', async () => {
@@ -102,7 +102,7 @@ test('a game that is closed while its state loads never boots or goes back', asy
     assert.ok(position > stored, `it went back from ${stored} to ${position}`)
   }
   const numRuns = process.env['NESTRI_TEST_LONG'] === '1' ? 30 : 3
-  const property = fc.asyncProperty(fc.integer({ min: 1, max: 12 }), closeAndContinue)
+  const property = fc.property(fc.integer({ min: 1, max: 12 }), closeAndContinue)
   await fc.assert(property, { seed: 78, numRuns, examples: [[2]], endOnFailure: true })
 })
 

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { leftPositions, open } from './support/paused-game.ts'
 import type { StatesRecord } from './support/record-states-main.ts'
 import { EACH_FRAME, Player, SOON } from './support/retroarch-player.ts'
@@ -19,7 +19,7 @@ test('states, resets, undo and kills never lose a position that the player has k
     fc.record({ action: fc.constantFrom(...(['undo', 'undo-series', 'reset', 'play', 'kill'] as const)) }),
   )
   const steps = fc.array(step, { minLength: 6, maxLength: 14 })
-  const property = fc.asyncProperty(steps, async (commands) => {
+  const property = fc.property(steps, async (commands) => {
     using player = new Player(EACH_FRAME.storesPosition)
     await using stack = new AsyncDisposableStack()
     let game = stack.use(await open(player))

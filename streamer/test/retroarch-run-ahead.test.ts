@@ -6,7 +6,7 @@ import fs from 'node:fs'
 import { after, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import { fourPlayersNesRom, fourPlayersSnesRom, laggingRom, nonFreeCore, pressesIn } from '@nestri/testing/roms'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RetroArchConfig } from '../src/runner/launcher/retroarch/config-file.ts'
 import { Player, SOON } from './support/retroarch-player.ts'
 import { FrameProbe } from './support/retroarch/frame-probe.ts'
@@ -58,7 +58,7 @@ for (const [name, system] of Object.entries(CONSOLES)) {
     assert.equal(lagOf(await play(PRESS, off, {}, system), PRESS), 1)
     assert.equal(lagOf(await play(PRESS, {}, {}, system), PRESS), 0)
     const presses = fc.array(fc.constantFrom(0, RIGHT), { minLength: 60, maxLength: 90 })
-    const property = fc.asyncProperty(presses, async (buttons) => {
+    const property = fc.property(presses, async (buttons) => {
       const input = [...BOOT, ...buttons, 0, 0]
       const [ahead, plain] = [await play(input, {}, {}, system), await play([...input.slice(1), 0], off, {}, system)]
       const each = (frames: Frame[], key: keyof Frame) => frames.map((frame) => frame[key])
@@ -80,7 +80,7 @@ test('no checkpoint, slot or battery save holds a frame that was taken back', as
   await using game = await player.start(probe.attach(input))
   await waitFor(() => player.find('*.srm') !== '', { what: 'the battery save', ...SOON })
   const kept: number[][] = []
-  for (const step of fc.sample(fc.constantFrom('checkpoint', 'slot', 'battery'), { seed: 97, numRuns: 30 })) {
+  for (const step of await fc.sample(fc.constantFrom('checkpoint', 'slot', 'battery'), { seed: 97, numRuns: 30 })) {
     if (step === 'checkpoint') await game.checkpoint()
     if (step === 'slot') await game.emulator.run({ action: 'save', slot: 0 })
     const file = { checkpoint: '*.state.auto', slot: '*.state', battery: '*.srm' }[step]

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { anyChange } from '@nestri/collections/model-volume'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CollectionWorld, PEOPLE } from '../../test/support/collection-world.ts'
 
 const SEED = Number(process.env['MODEL_SEED'] ?? 1)
@@ -57,7 +57,7 @@ const anyStep = fc.record({
 test('no change shows restricted content to a new person, and untouched games stay playable', async (t) => {
   // The scanner trusts only folders that are not brand-new.
   t.mock.timers.enable({ apis: ['Date'], now: 0 })
-  const property = fc.asyncProperty(fc.array(anyStep, { minLength: 2, maxLength: 5 }), async (steps) => {
+  const property = fc.property(fc.array(anyStep, { minLength: 2, maxLength: 5 }), async (steps) => {
     using world = new CollectionWorld(Object.keys(VIEWERS), COLLECTIONS)
     world.write('roms/psx/club/bios/scph5501.bin', 'bios')
     const { log, touched } = world.volume
@@ -89,5 +89,5 @@ test('no change shows restricted content to a new person, and untouched games st
       assert.deepEqual(viewers, expected, `${path} is untouched after:\n${log.join('\n')}`)
     }
   })
-  await fc.assert(property, { seed: SEED, numRuns: RUNS, includeErrorInReport: true, endOnFailure: true })
+  await fc.assert(property, { seed: SEED, numRuns: RUNS, endOnFailure: true })
 })

@@ -7,7 +7,7 @@ import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { linuxProgram, windowsProgram } from '@nestri/collections/pc-files'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CollectionWorld, PEOPLE, roomOf } from '../../test/support/collection-world.ts'
 import { visiblePaths } from '../room/state/game-files.ts'
 
@@ -123,7 +123,7 @@ async function checkScan(world: CollectionWorld, name: string, log: string[]): P
 test('no change to PC games shows one to a new person, or widens a pod; untouched games stay', async (t) => {
   // The scanner trusts only folders that are not brand-new.
   t.mock.timers.enable({ apis: ['Date'], now: 0 })
-  const property = fc.asyncProperty(fc.array(anyStep, { minLength: 2, maxLength: 4 }), async (steps) => {
+  const property = fc.property(fc.array(anyStep, { minLength: 2, maxLength: 4 }), async (steps) => {
     using world = new CollectionWorld([], COLLECTIONS)
     for (const path of Object.keys(VIEWERS)) {
       world.write(`${path}/bin/game.exe`, windowsProgram())
@@ -153,5 +153,5 @@ test('no change to PC games shows one to a new person, or widens a pod; untouche
       if (!touched.has(path))
         assert.deepEqual(offers[basename(path)] ?? [], viewers, `${path} after:\n${log.join('\n')}`)
   })
-  await fc.assert(property, { seed: SEED, numRuns: RUNS, includeErrorInReport: true, endOnFailure: true })
+  await fc.assert(property, { seed: SEED, numRuns: RUNS, endOnFailure: true })
 })

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { LimitRange } from '../kube/objects.ts'
 import { fittedResources } from './resources.ts'
 
@@ -19,7 +19,7 @@ test("the administrator's values replace single fields, and no request exceeds i
   })
 })
 
-test('fits every set of LimitRanges that admits any pod', () => {
+test('fits every set of LimitRanges that admits any pod', async () => {
   const rule = fc.record({
     type: fc.constantFrom('Container', 'Pod'),
     min: fc.integer({ min: 1, max: 2_000 }),
@@ -28,7 +28,7 @@ test('fits every set of LimitRanges that admits any pod', () => {
   })
   const millis = (text = '') => (text.endsWith('m') ? Number.parseInt(text, 10) : Number(text) * 1_000)
   const mebibytes = (text = '') => Number.parseInt(text, 10)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(rule, { maxLength: 3 }), (rules) => {
       fc.pre(rules.every(({ min }) => rules.every(({ max }) => min <= max)))
       const both = (amount: number) => ({ cpu: `${amount}m`, memory: `${amount}Mi` })

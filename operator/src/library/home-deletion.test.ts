@@ -5,7 +5,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ERASE_SCRIPT } from './home-deletion.ts'
 
 /** Root would not notice a missing permission. */
@@ -22,14 +22,14 @@ function site() {
   return { ...folder, home, outside }
 }
 
-test('erases whatever a game has left, and changes nothing that its links lead to', () => {
+test('erases whatever a game has left, and changes nothing that its links lead to', async () => {
   const name = fc.constantFrom('.hidden', '-rf', 'a b\nc', '*', 'Zoë', '..data')
   const entry = fc.record({
     name,
     kind: fc.constantFrom('file', 'folder', 'link'),
     mode: fc.constantFrom(0, 0o500, 0o700),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { maxLength: 8 }), (entries) => {
       using folders = site()
       const { home, outside } = folders

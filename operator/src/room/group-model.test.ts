@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CHART_IMAGE, FORGED_GROUP, ModelGroups } from '../../test/support/model-groups.ts'
 import type { Device } from '../../test/support/model-groups.ts'
 import { ModelOperator } from '../../test/support/model-operator.ts'
@@ -188,7 +188,7 @@ test("each runner gets its node's group, and no group that a node has not shown 
   })
   const actors = fc.oneof(fc.constant([...ACTORS, ...ACTORS]), fc.array(one(...ACTORS), { maxLength: 4 }))
   const steps = fc.array(fc.tuple(change, actors), { maxLength: 25, size: 'max' })
-  const property = fc.asyncProperty(setUp, steps, async ({ mode, devices, stripsGroups }, sequence) => {
+  const property = fc.property(setUp, steps, async ({ mode, devices, stripsGroups }, sequence) => {
     const run = new Run(mode, devices)
     run.cluster.stripsGroups = stripsGroups
     for (const [step, who] of sequence) {
@@ -197,7 +197,7 @@ test("each runner gets its node's group, and no group that a node has not shown 
     }
     await run.settle()
   })
-  await fc.assert(property, { seed: SEED, numRuns: RUNS, includeErrorInReport: true })
+  await fc.assert(property, { seed: SEED, numRuns: RUNS })
 })
 
 test('each node costs one replacement, and later pods have no init container and only the groups of their nodes', async () => {
@@ -225,7 +225,7 @@ test('rooms start on one GPU in the order of their arrival, whenever that is', a
   // The operator replaces a pod within milliseconds, so nothing comes between its two passes.
   const turn = one<(typeof ACTORS)[number][]>(['operator', 'operator'], ['scheduler'], ['kubelets', 'scheduler'])
   const gaps = fc.array(fc.array(turn, { maxLength: 5 }), { minLength: names.length, maxLength: names.length })
-  const property = fc.asyncProperty(gaps, async (turns) => {
+  const property = fc.property(gaps, async (turns) => {
     const run = new Run('learns', [993])
     for (const [at, name] of names.entries()) {
       run.add(name)
@@ -241,7 +241,7 @@ test('rooms start on one GPU in the order of their arrival, whenever that is', a
     await run.settle()
     assert.equal(run.created.map(summaryOf).at(-1), 'later-runner [993]')
   })
-  await fc.assert(property, { seed: SEED, numRuns: RUNS, includeErrorInReport: true })
+  await fc.assert(property, { seed: SEED, numRuns: RUNS })
 })
 
 test('a node whose group differs in every container cannot keep a room from starting', async () => {

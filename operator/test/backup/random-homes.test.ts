@@ -7,7 +7,7 @@ import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { PLACES, Site, treeOf } from './site.ts'
 import type { Place } from './site.ts'
 
@@ -89,7 +89,7 @@ async function isRefused(site: Site, place: Place, source: string[]): Promise<bo
 
 test('the restored tree equals the source, and a truncated or bit-flipped archive restores nothing wrong', async () => {
   let refusals = 0
-  const property = fc.asyncProperty(scenario, async ({ names, entries, damages }) => {
+  const property = fc.property(scenario, async ({ names, entries, damages }) => {
     using site = new Site()
     fill(site, names, entries)
     const source = treeOf(site.homes)

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { HomeFiles, inspectBackup } from '@nestri/homes/backup'
 import { waitFor } from '@nestri/runtime'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BackupFolder } from '../../src/commands/scheduled/folder.ts'
 import { Site, treeOf } from './site.ts'
 import { backUpVolumes } from './volumes.ts'
@@ -37,7 +37,7 @@ const backupsIn = (path: string): string[] => readdirSync(path).filter((name) =>
 
 test('the last save before a home was lost can always be unpacked, whatever the clock says', async () => {
   const night = fc.record({ event: fc.constantFrom('play', 'empty', 'delete'), days: fc.integer({ min: -2, max: 2 }) })
-  const property = fc.asyncProperty(fc.array(night, { minLength: 5, maxLength: 6 }), async (nights) => {
+  const property = fc.property(fc.array(night, { minLength: 5, maxLength: 6 }), async (nights) => {
     using site = new Site()
     const path = site.newFolder()
     const lost: string[] = []

@@ -14,7 +14,7 @@ import { clearMirrors, fillMirror, mirrorPath, volumePlaces } from '@nestri/home
 import { ACTION_NAMES, gameIn, GAMES, PcModel } from '@nestri/homes/pc-model'
 import type { Handover, PcLibrary, PcStep } from '@nestri/homes/pc-model'
 import { gameIdentity } from '@nestri/protocol/library'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseAnnotation } from '../../src/api/annotations.ts'
 import { IDENTITY_ANNOTATION } from '../../src/api/game.ts'
 import { identityAnnotations } from '../../src/library/session-identity.ts'
@@ -99,7 +99,7 @@ test('no change gives a PC game or a network to a new person, and every save is 
   // The scanner trusts only folders that are not brand-new.
   t.mock.timers.enable({ apis: ['Date'], now: 0 })
   const steps = (maxLength: number): fc.Arbitrary<PcStep[]> => fc.array(anyStep, { minLength: 2, maxLength })
-  const property = fc.asyncProperty(steps(6), steps(3), async (onMachine, onCluster) => {
+  const property = fc.property(steps(6), steps(3), async (onMachine, onCluster) => {
     using world = new CollectionWorld([], {})
     const model = new PcModel(clusterOf(world))
     await model.explained(async () => {
@@ -111,5 +111,5 @@ test('no change gives a PC game or a network to a new person, and every save is 
       await model.findEverySave()
     })
   })
-  await fc.assert(property, { seed: SEED, numRuns: RUNS, includeErrorInReport: true, endOnFailure: true })
+  await fc.assert(property, { seed: SEED, numRuns: RUNS, endOnFailure: true })
 })

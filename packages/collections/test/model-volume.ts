@@ -5,7 +5,7 @@
 import fs from 'node:fs'
 import { basename, dirname, extname, join, relative } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as v from 'valibot'
 import { scanVolume, volumeListing } from '../src/index.ts'
 import type { ScanRequest, VolumeListing } from '../src/index.ts'

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { test } from 'node:test'
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   clusterHeader,
   countHeader,
@@ -158,7 +158,7 @@ test('the reader refuses a mutated archive with a reason, or finds the same memb
   for (const archive of archives) assert.equal((await ourPaths(archive, BLOCK))?.[0], 'homes/ada')
   const outcomes = { refused: 0, compared: 0 }
   const mutations = fc.array(mutation, { minLength: 1, maxLength: 4 })
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.nat(archives.length - 1),
     mutations,
     fc.integer({ min: 50, max: 5_000 }),

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { HostCopies, isUnsettled, settleLayers } from '../src/index.ts'
 import { NEVER, TestHome } from './test-home.ts'
 
@@ -122,7 +122,7 @@ test('whatever a game has written stays until it goes back, whole, and nothing e
     actions: fc.array(action, { minLength: 1, maxLength: 3 }),
   })
   let restored = 0
-  const property = fc.asyncProperty(fc.noBias(fc.array(step, { minLength: 10, maxLength: 10 })), async (steps) => {
+  const property = fc.property(fc.noBias(fc.array(step, { minLength: 10, maxLength: 10 })), async (steps) => {
     using home = new Machine('echo v1 >data/medium; truncate -s 5M data/medium')
     const now = (): Record<string, string> => Object.fromEntries(['slot', ...names].map((one) => [one, home.seen(one)]))
     const shipped = now()

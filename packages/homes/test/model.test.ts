@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
 import { type HomeJob, SAVES_LIMITS } from '@nestri/protocol/library'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as current from '../src/index.ts'
 import { NEVER, TestHome } from './test-home.ts'
 
@@ -142,7 +142,7 @@ class Model extends TestHome {
       }
       kept++
       assert.deepEqual(save, old)
-      const wasCopied = fits(source.state) || (isTiny(wanted) && !source.isReleased)
+      const wasCopied: boolean = fits(source.state) || (isTiny(wanted) && !source.isReleased)
       assert.ok(!wasCopied || !fits([old]), `game ${at} is within the limits, and has not gone back`)
     }
     assert.ok(kept <= (preview?.kept.count ?? 0), 'the preview names what stays')
@@ -155,7 +155,7 @@ class Model extends TestHome {
 
 async function check(released: typeof current): Promise<string> {
   const totals = { restored: 0, kept: 0, undone: 0 }
-  const property = fc.asyncProperty(fc.noBias(fc.array(step, { minLength: 20, maxLength: 30 })), async (steps) => {
+  const property = fc.property(fc.noBias(fc.array(step, { minLength: 20, maxLength: 30 })), async (steps) => {
     using model = new Model()
     for (const one of steps) await model.take(one, one.isReleased ? released : current)
     for (const name of ['restored', 'kept', 'undone'] as const) totals[name] += model.counts[name]

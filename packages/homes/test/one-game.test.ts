@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { TestHome } from './test-home.ts'
 
 const RUNS = { seed: Number(process.env['SEED'] ?? 35), numRuns: process.env['NESTRI_TEST_LONG'] ? 150 : 4 }
@@ -86,7 +86,7 @@ test('after any sessions and changes, only the chosen game goes back, and all of
     writes: fc.array(fc.record({ file: fc.nat(3), isDeleted: fc.nat(3).map((one) => one === 0) }), { maxLength: 4 }),
   })
   let changes = 0
-  const property = fc.asyncProperty(fc.array(step, { minLength: 25, maxLength: 25 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 25, maxLength: 25 }), async (steps) => {
     using home = new Home()
     home.recordRoms(ROMS)
     const saves = () =>

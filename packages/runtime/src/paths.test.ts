@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { relative } from 'node:path'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isWithin } from './paths.ts'
 
 const CASES = [
@@ -24,12 +24,12 @@ const CASES = [
 
 for (const { title, folder, path, expected } of CASES) test(title, () => assert.equal(isWithin(folder, path), expected))
 
-test('a path is within a folder if the way from the folder to it does not go up', () => {
+test('a path is within a folder if the way from the folder to it does not go up', async () => {
   const name = fc.constantFrom('a', 'ab', 'b', '', '.', '..', '..a', 'a..', '...', 'a\n')
   const anyPath = fc
     .tuple(fc.constantFrom('', '/'), fc.array(name, { maxLength: 4 }))
     .map(([start, names]) => start + names.join('/'))
-  fc.assert(
+  await fc.assert(
     fc.property(anyPath, anyPath, (folder, path) => {
       assert.equal(isWithin(folder, path), relative(folder, path).split('/')[0] !== '..')
     }),

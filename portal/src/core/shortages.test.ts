@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { RoomStatus, Shortage } from '../backend.ts'
 import type { Session } from './documents.ts'
 import { isInTheWay } from './shortages.ts'
@@ -39,10 +39,10 @@ test('a session that has already ended counts as freed', () => {
   assert.deepEqual(yielding({ b: 2, c: 3 }, cpu(300, { a: 500, b: 500 }), cpu(300, { c: 500 })), [])
 })
 
-test('sessions yield exactly if that lets the waiting one start, and none of them could be spared', () => {
+test('sessions yield exactly if that lets the waiting one start, and none of them could be spared', async () => {
   const amounts = fc.record({ cpu: fc.nat(4), memory: fc.nat(4) })
   const holder = fc.record({ held: amounts, pausedAt: fc.option(fc.nat(9), { nil: undefined }) })
-  fc.assert(
+  await fc.assert(
     fc.property(amounts, fc.array(holder, { maxLength: 6 }), (lacks, list) => {
       const byRoom = <T>(value: (one: (typeof list)[number]) => T) =>
         Object.fromEntries(list.map((one, at) => [`r${at}`, value(one)]))

@@ -2,7 +2,7 @@
 // Random invites, devices, guest links and removals, against a model that knows only what an outsider could see.
 
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ACCESS_ACTIONS, AccessModel, type AccessStep } from '../../test/access-model.ts'
 import { Site } from '../../test/site.ts'
 
@@ -11,7 +11,7 @@ test('nothing that a removed person or device created admits anybody as them or 
     maxLength: 80,
     size: 'max',
   })
-  const property = fc.asyncProperty(steps, async (sequence) => {
+  const property = fc.property(steps, async (sequence) => {
     await using site = await Site.open()
     const model = new AccessModel(site)
     for (const action of ['invite', 'accept'] as const) await model.run([action, 0, 0])

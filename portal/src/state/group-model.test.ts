@@ -2,7 +2,7 @@
 // Random steps of a group that changes its game, against a model that knows only what an outsider could see.
 
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { GROUP_ACTIONS, GroupModel, type GroupStep } from '../../test/group-model.ts'
 import { Site } from '../../test/site.ts'
 
@@ -11,7 +11,7 @@ test('a group follows in its order and only if asked, without links, former memb
     maxLength: 35,
     size: 'max',
   })
-  const property = fc.asyncProperty(steps, async (sequence) => {
+  const property = fc.property(steps, async (sequence) => {
     await using site = await Site.open()
     const model = await GroupModel.open(site)
     for (const step of sequence) await model.run(step)

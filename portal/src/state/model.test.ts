@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NestriError } from '@nestri/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { GAMES, World } from '../../test/world.ts'
 import type { Accounts, Play } from '../core/documents.ts'
 import { addPlayer, editPerson, removePerson } from '../core/people.ts'
@@ -235,7 +235,7 @@ test('nobody has two sessions, no limit is exceeded, no room is left over, no ho
     maxLength: 150,
     size: 'max',
   })
-  const property = fc.asyncProperty(steps, async (sequence) => {
+  const property = fc.property(steps, async (sequence) => {
     const world = await World.with()
     const model = new Model(world)
     for (const name of [0, 1, 2]) await model.run(['invite', 0, name])

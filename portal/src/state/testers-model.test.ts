@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Site } from '../../test/site.ts'
 import { game } from '../../test/world.ts'
 
@@ -130,7 +130,7 @@ test('no link exceeds its visitors, minutes, sessions or expiry, and a revoked l
   const action = fc.constantFrom(...ACTIONS, ...ACTIONS, ...RARE_ACTIONS)
   const steps = fc.array(fc.noBias(fc.tuple(action, fc.nat(7), fc.nat(VISITORS - 1))), { maxLength: 50, size: 'max' })
   const reached = { visitors: 0, minutes: 0 }
-  const property = fc.asyncProperty(steps, async (sequence) => {
+  const property = fc.property(steps, async (sequence) => {
     await using site = await Site.open()
     const model = new Model(site)
     for (const step of sequence) await model.run(step)

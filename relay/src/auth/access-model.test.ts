@@ -11,7 +11,7 @@ import { INGEST_VERSION, MAX_LINK_DEPTH, SIGNALING_VERSION, TOKEN_SKEW_SECONDS }
 import type { Role } from '@nestri/protocol'
 import { createLogger } from '@nestri/runtime'
 import { inSeconds, inviteClaims, makeKeys, runnerClaims, type TestKeys } from '@nestri/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SimulatedNetwork } from '../../test/mesh/network.ts'
 import { SeededRandom } from '../../test/mesh/random.ts'
 import { VirtualTime } from '../../test/mesh/virtual-time.ts'
@@ -278,7 +278,7 @@ test('a revoked, removed or expired link is never admitted, and its viewers are 
   using keys = await KeyFolder.open(folder.path, createLogger('test', 'silent'))
   mock.timers.enable({ apis: ['Date'], now: Date.UTC(2030, 0) })
   t.after(() => mock.timers.reset())
-  const holds = fc.asyncProperty(fc.constantFrom(1, 2), steps, async (relays, sequence) => {
+  const holds = fc.property(fc.constantFrom(1, 2), steps, async (relays, sequence) => {
     await using world = new World(signer, keys)
     await world.start(relays)
     await world.check()

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NestriError } from '@nestri/protocol'
 import type { SeatInfo } from '@nestri/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { askEmulator } from './emulator-requests.ts'
 import { Lineup, type LineupAction } from './lineup.ts'
 
@@ -49,7 +49,7 @@ test('the owner can lend the keyboard with the only seat, and the borrower canno
   }
 })
 
-test('only the owner reaches the emulator, and whoever the owner has lent the keyboard to during this visit', () => {
+test('only the owner reaches the emulator, and whoever the owner has lent the keyboard to during this visit', async () => {
   const [who, seat] = [fc.constantFrom(...PEOPLE), fc.nat(3)]
   const action: fc.Arbitrary<LineupAction> = fc.oneof(
     fc.record({ type: fc.constantFrom('seat-ask' as const, 'seat-release' as const), seat }),
@@ -100,6 +100,6 @@ test('only the owner reaches the emulator, and whoever the owner has lent the ke
       check()
     }
   })
-  fc.assert(property, { seed: 80, numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 20_000 : 500 })
+  await fc.assert(property, { seed: 80, numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 20_000 : 500 })
   assert.ok(seen.owner > 100 && seen.borrower > 100)
 })

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { mock, test } from 'node:test'
 import { Folder } from '@nestri/homes'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { mergeTree } from './merge-tree.ts'
 import { Workspace } from './workspace.ts'
 
@@ -74,7 +74,7 @@ function assertSafe(target: string, isOld: (name: string) => boolean): void {
 
 test('a game changes whole or not at all, and gets nothing that is unsafe', async () => {
   await fc.assert(
-    fc.asyncProperty(scenario, async ({ game, entries: given, removed, crash }) => {
+    fc.property(scenario, async ({ game, entries: given, removed, crash }) => {
       using temporary = fs.mkdtempDisposableSync(join(tmpdir(), 'nestri-install-'))
       const [library = '', data = '', source = ''] = ['library', 'data', 'source'].map((name) =>
         join(temporary.path, name),

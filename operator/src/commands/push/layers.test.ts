@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { test } from 'node:test'
 import { writeFiles } from '@nestri/collections/pc-files'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { listBuild } from './build-folder.ts'
 import { layerArchive } from './layer-archive.ts'
 import { splitLayers } from './split-layers.ts'
@@ -65,7 +65,7 @@ test('a folder that a link replaces after the listing stops the push, and so doe
   await assert.rejects(listBuild(root, signal), /\.wh\.data must be renamed/)
 })
 
-test('layers hold every file once, are few enough to mount, and keep a small change under 5 % of the build', () => {
+test('layers hold every file once, are few enough to mount, and keep a small change under 5 % of the build', async () => {
   const sizes = fc.array(fc.noBias(fc.integer({ min: 0, max: 27 })), { minLength: 500, maxLength: 3_000, size: 'max' })
   const property = fc.property(sizes, fc.noBias(fc.nat()), (powers, choice) => {
     const files = powers.map((power, at) => ({ path: `assets/${at}`, bytes: Math.floor(2 ** (power * (power / 27))) }))
@@ -80,5 +80,5 @@ test('layers hold every file once, are few enough to mount, and keep a small cha
     const uploaded = bytesOf(after.filter((layer) => !known.has(JSON.stringify(layer))).flat())
     assert.ok(uploaded < 0.05 * bytesOf(files), `${uploaded} of ${bytesOf(files)} bytes`)
   })
-  fc.assert(property, { seed: 98, numRuns: 30 })
+  await fc.assert(property, { seed: 98, numRuns: 30 })
 })

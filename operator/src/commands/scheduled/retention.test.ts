@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { HomeFiles } from '@nestri/homes/backup'
 import type { Checked, Inventory, Member } from '@nestri/homes/backup'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { nextBackup, olderBackups } from './retention.ts'
 import type { Backup } from './retention.ts'
 
@@ -127,7 +127,7 @@ function left(nights: readonly Event[], keep: number, fileCount?: number): numbe
   return world.backups.map(({ number }) => number)
 }
 
-test("the newest backups and each retained home's last whole one stay, and few others", () => {
+test("the newest backups and each retained home's last whole one stay, and few others", async () => {
   const event = fc.oneof(
     { weight: 1, arbitrary: fc.constant<Event>('whole') },
     { weight: 2, arbitrary: fc.constantFrom(...EVENTS) },
@@ -155,7 +155,7 @@ test("the newest backups and each retained home's last whole one stay, and few o
       }
     },
   )
-  fc.assert(property, { seed: 79, numRuns: 500 })
+  await fc.assert(property, { seed: 79, numRuns: 500 })
 })
 
 test('a home that is always in use or partly unreadable keeps only its last whole backup', () => {

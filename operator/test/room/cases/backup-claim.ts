@@ -3,12 +3,12 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { renderPod } from '../../../src/room/children/pod.ts'
 import { condition, decide } from '../../support/decisions.ts'
 import { aPod, aRoom, CONFIG, merged, running } from '../../support/room-fixtures.ts'
 
-test('a room is refused exactly if its pod would mount the claim with the backups', () => {
+test('a room is refused exactly if its pod would mount the claim with the backups', async () => {
   const name = fc.constantFrom('vault', 'ada-home', 'doom-saves', 'nas')
   const storage = fc.record(
     {
@@ -18,7 +18,7 @@ test('a room is refused exactly if its pod would mount the claim with the backup
     },
     { requiredKeys: [] },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(storage, name, fc.constantFrom('play', 'other'), (chosen, claim, namespace) => {
       const room = aRoom({ storage: chosen })
       const saves = {

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Room } from '../../../src/api/room.ts'
 import type { PersistentVolumeClaim } from '../../../src/kube/objects.ts'
 import { newClaim } from '../../../src/room/children/saves.ts'
@@ -59,7 +59,7 @@ test('a claim of another class that may exist stays, and the status has the comm
   assert.match(message, /PersistentVolumeClaims\. Run: .* storage class locl .* kubectl delete pvc doom-saves -n play/)
 })
 
-test('a claim is replaced only if nothing at all speaks against it', () => {
+test('a claim is replaced only if nothing at all speaks against it', async () => {
   const objections: Record<string, object> = {
     bound: { status: { phase: 'Bound' } },
     lost: { status: { phase: 'Lost' } },
@@ -80,5 +80,5 @@ test('a claim is replaced only if nothing at all speaks against it', () => {
     const advises = /kubectl delete/.test(condition(plan, 'Ready').message ?? '')
     assert.ok(!advises || chosen.every((name) => name === 'newer'), 'the status advises deleting it')
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  await fc.assert(property, { seed: 1, numRuns: 300 })
 })

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { inflateSync } from 'node:zlib'
 import { findProgram } from '@nestri/runtime'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { linuxProgram, windowsProgram } from '../../test/pc-files.ts'
 import { readIcon } from './icon.ts'
 import { installerKind, readProgram } from './program.ts'
@@ -95,7 +95,7 @@ test('a damaged program gives an answer, and never an error', async () => {
   const damage = fc.array(fc.tuple(fc.noBias(fc.nat(program.length - 1)), fc.constantFrom(0, 1, 0x7f, 0xff)), {
     minLength: 8,
   })
-  const property = fc.asyncProperty(damage, async (bytes) => {
+  const property = fc.property(damage, async (bytes) => {
     const damaged = Buffer.from(program)
     for (const [at, value] of bytes) damaged[at] = value
     const file = fileWith(damaged)

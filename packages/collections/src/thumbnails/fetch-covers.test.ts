@@ -6,7 +6,7 @@ import { dirname, join, relative } from 'node:path'
 import { test } from 'node:test'
 import { crc32, deflateSync } from 'node:zlib'
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { plainPng, startThumbnailServer } from '../../test/thumbnail-server.ts'
 import type { ThumbnailAnswer } from '../../test/thumbnail-server.ts'
 import { findRoms } from '../roms/find-roms.ts'
@@ -259,7 +259,7 @@ test('no link in a listing leads a request out of its folder, or names a file', 
   const part = fc.constantFrom('../', '..%2F', '%2e%2e/', '/', '\\', '%5C', '%00', '%', '&amp;', '?', '#', ' [b]', CAVE)
   const link = fc.tuple(fc.array(part, { maxLength: 3 }), fc.array(part, { maxLength: 2 }))
   await fc.assert(
-    fc.asyncProperty(fc.array(link, { maxLength: 6 }), async (links) => {
+    fc.property(fc.array(link, { maxLength: 6 }), async (links) => {
       const html = links.map(([before, after]) => `<a href="${before.join('')}${CAVE}${after.join('')}.png">`).join('')
       await using scene = await openScene([`gb/${CAVE}.gb`], {
         [BOXES]: Buffer.from(html),

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { admits, commonAudience, isNoWider } from './groups.ts'
 import type { Audience } from './groups.ts'
 
 const GROUPS = ['adults', 'family', 'kids', 'club']
 
-test('combined lists admit exactly those who pass each list, and no further person of an earlier release', () => {
+test('combined lists admit exactly those who pass each list, and no further person of an earlier release', async () => {
   const lists = fc.array(fc.subarray(GROUPS), { minLength: 1, maxLength: 4 })
   const property = fc.property(lists, fc.subarray(GROUPS), (rules, memberships) => {
     const passes = (list: readonly string[]) => list.length === 0 || list.some((group) => memberships.includes(group))
@@ -17,7 +17,7 @@ test('combined lists admit exactly those who pass each list, and no further pers
     assert.ok(!passes(common) || rules.every(passes))
     assert.ok(rules.every((rule) => isNoWider(common, rule)))
   })
-  fc.assert(property, { seed: 1, numRuns: 1_000 })
+  await fc.assert(property, { seed: 1, numRuns: 1_000 })
 })
 
 test('groups with nothing in common need both, or admit nobody if their names are too long', () => {

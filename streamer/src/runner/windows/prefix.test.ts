@@ -6,7 +6,7 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { mock, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { closePrefix, followGame, openPrefix } from './prefix.ts'
 import type { PrefixOptions } from './prefix.ts'
 
@@ -92,7 +92,7 @@ function killedAt(step: number, work: () => void): void {
   }
 }
 
-test('saves and registry survive kills, patches and upgrades of Wine, and the updates arrive', () => {
+test('saves and registry survive kills, patches and upgrades of Wine, and the updates arrive', async () => {
   const session = fc.record({
     update: fc.constantFrom('none', 'wine', 'patch'),
     killedStart: fc.option(fc.nat(30)),
@@ -135,7 +135,7 @@ test('saves and registry survive kills, patches and upgrades of Wine, and the up
     assert.deepEqual(filesIn(options.prefix), [...files, 'system.changes.reg', 'user.changes.reg'].sort())
     assert.equal(fs.readFileSync(join(options.gameFolder, 'nestri-windows', SETTINGS), 'utf8'), 'defaults')
   }
-  fc.assert(fc.property(fc.array(session, { minLength: 2, maxLength: 5 }), check), { seed: 77, numRuns: 25 })
+  await fc.assert(fc.property(fc.array(session, { minLength: 2, maxLength: 5 }), check), { seed: 77, numRuns: 25 })
 })
 
 test('a registry that a power cut has emptied costs only that session', () => {

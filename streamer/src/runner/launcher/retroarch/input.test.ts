@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RetroArchConfig } from './config-file.ts'
 import { fitRetroArchInput, retroArchMenuKey } from './input.ts'
 
@@ -57,7 +57,7 @@ test('unbinds the hotkeys of the Flatpak', (t) => {
   assert.deepEqual(read('reset'), ['nul'])
 })
 
-test("no gamepad reaches a hotkey during a run, and the player's bindings come back, also after crashes", (t) => {
+test("no gamepad reaches a hotkey during a run, and the player's bindings come back, also after crashes", async (t) => {
   const parse = (text: string) =>
     new Map([...text.matchAll(/^(\w+) = "(.*)"$/gm)].map(([, key, value]) => [key, value]))
   const print = (values: object) => Object.entries(values).map(([key, value]) => `${key} = "${String(value)}"\n`)
@@ -108,7 +108,7 @@ test("no gamepad reaches a hotkey during a run, and the player's bindings come b
     end()
     assert.deepEqual(read(), before)
   })
-  fc.assert(property, { seed: 80, numRuns: 12 })
+  await fc.assert(property, { seed: 80, numRuns: 12 })
 })
 
 test("a gamepad gets the menu's key only where its own hotkeys are off", () => {

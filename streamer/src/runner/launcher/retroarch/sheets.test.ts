@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempDisposableSync, readFileSync, realpathSync, symlinkSy
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RetroArchConfig } from './config-file.ts'
 import { withPlainSheets } from './sheets.ts'
 
@@ -55,7 +55,7 @@ function sheetIn(how: Style, paths: string[], lineOf: (name: string, at: number)
   return ENCODINGS[how.encoding](lines.join(''))
 }
 
-test('however sheets are saved, a core finds each track in order, under the name and folder of the saves', () => {
+test('however sheets are saved, a core finds each track in order, under the name and folder of the saves', async () => {
   const disc = fc.record({
     how: style,
     folder: fc.constantFrom('', 'Discs/'),
@@ -86,7 +86,7 @@ test('however sheets are saved, a core finds each track in order, under the name
     for (const [path, content] of Object.entries(files))
       assert.deepEqual(readFileSync(machine.at(path)), Buffer.from(content))
   })
-  fc.assert(property, { seed: 80, numRuns: 40 })
+  await fc.assert(property, { seed: 80, numRuns: 40 })
 })
 
 test('a sheet that a core can read, or that names a missing file, is started itself', () => {
