@@ -10,7 +10,7 @@ import { fetchSource } from './apt.mjs'
 import { run, withRetries } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { readIfThere, root } from './paths.mjs'
-import { availableMib } from './system.mjs'
+import { availableMib, thisSystem } from './system.mjs'
 import { compileInUnits } from './worker-units.mjs'
 
 /** Our own part of the build: subprojects that stand for downloads, and patches. */
@@ -98,6 +98,9 @@ async function buildSrtp(folder, progress) {
 /** Nobody reads them, and finding them takes time. */
 const NO_WARNINGS = '-Dwarning_level=0'
 
+/** A worker built on Debian goes into images and releases, whose libstdc++ may be older than this machine's compiler. */
+const STATIC_RUNTIME = '-Dcpp_link_args=-static-libstdc++ -static-libgcc'
+
 /** One of the headers that a single run of the generator makes together. */
 const GENERATED_HEADER = 'fbs/FBS/transport.h'
 
@@ -144,6 +147,7 @@ async function compile(folder, progress, { srtp, asUpstream, inUnits }) {
   const options = { cwd: folder, log: 'worker', timeoutMs: BUILD_WITHIN_MS, nice: true }
   const output = join(folder, `output-${srtp}${suffix}`)
   const settings = ['--wrap-mode=nodownload', '--buildtype=release', '-Db_ndebug=true', NO_WARNINGS]
+  if (thisSystem().isDebian) settings.push(STATIC_RUNTIME)
   if (srtp === 'openssl') settings.push(`-Dlibsrtp3:srtp2-prefix=${join(folder, 'srtp')}`)
   await once(output, () => run('meson', ['setup', output, source, ...settings], options))
   const onLine = (line) => {

@@ -10,7 +10,7 @@ project(
 
 compiler = meson.get_compiler('cpp')
 # Exceptions stay off: errors are return values, and an exception must never cross a C callback.
-# meson 1.0 does not know the name of C++23 for every compiler.
+# meson 1.0 does not accept C++23 as its option cpp_std.
 add_project_arguments('-std=c++23', language: 'cpp')
 add_project_arguments(
   compiler.get_supported_arguments('-fno-exceptions', '-Wshadow', '-Wnon-virtual-dtor', '-Wno-missing-field-initializers'),

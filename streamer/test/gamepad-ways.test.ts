@@ -51,7 +51,7 @@ after(async () => await rm(programs, { recursive: true }))
 
 async function compile(flags: string): Promise<string> {
   const program = join(programs, `ways${flags.replaceAll(/\W/g, '')}`)
-  if (!existsSync(program)) await promisify(execFile)('gcc', [SOURCE, '-o', program, ...flags.split(' ')])
+  if (!existsSync(program)) await promisify(execFile)('/usr/bin/gcc', [SOURCE, '-o', program, ...flags.split(' ')])
   return program
 }
 

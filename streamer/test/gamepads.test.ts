@@ -219,7 +219,7 @@ int main(void) {
   }
   perror("end");
 }`
-  await promisify(execFile)('sh', ['-c', `printf '%s' "$0" | gcc -m32 -x c - -o "$1"`, source, program])
+  await promisify(execFile)('sh', ['-c', `printf '%s' "$0" | /usr/bin/gcc -m32 -x c - -o "$1"`, source, program])
   move('anna', {})
   await using reader = new Reader(gamepads, [program])
   await reader.says(/Microsoft X-Box 360 pad, 16 bytes/)

@@ -18,7 +18,11 @@ export async function fillLibrary(folder: string): Promise<void> {
   for (const name of ['play.sh', 'pressure-vessel.sh']) await cp(join(import.meta.dirname, name), join(folder, name))
   for (const bits of WORD_SIZES) {
     const output = ['-o', join(folder, `reader${bits}`)]
-    await execute('gcc', [...(bits === 32 ? ['-m32'] : []), join(import.meta.dirname, 'gamepad-reader.c'), ...output])
+    await execute('/usr/bin/gcc', [
+      ...(bits === 32 ? ['-m32'] : []),
+      join(import.meta.dirname, 'gamepad-reader.c'),
+      ...output,
+    ])
   }
 }
 

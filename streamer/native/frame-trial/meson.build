@@ -3,13 +3,13 @@
 frame_sources = files('main.cpp', 'opengl.cpp', 'vulkan.cpp', 'window.cpp')
 frame_args = ['-fno-rtti', '-nostdinc++', '-O1']
 frame_trials = [executable('nestri-frame-trial', frame_sources, cpp_args: frame_args)]
-if has_32_bits
+if small_compiler.length() > 0
   frame_trials += custom_target(
     'nestri-frame-trial-32',
     input: frame_sources,
     depend_files: files('vulkan_abi.h', 'window.h'),
     output: 'nestri-frame-trial-32',
-    command: compiler.cmd_array() + frame_args + [
+    command: small_compiler + frame_args + [
       '-std=c++23', '-fno-exceptions', '-s', '-o', '@OUTPUT@', '@INPUT@',
     ] + small_args,
     build_by_default: true,

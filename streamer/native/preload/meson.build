@@ -59,7 +59,19 @@ preloads = {
 
 # Many games of Steam and Wine have 32 bits, on PCs of 64.
 small_args = ['-m32', '-nodefaultlibs', '-lc', '-lgcc']
-has_32_bits = host_machine.cpu_family() == 'x86_64' and compiler.links('int main() { return 0; }', args: small_args)
+small_compiler = []
+if host_machine.cpu_family() == 'x86_64'
+  # A newer GCC that was installed beside the distribution's often has no 32-bit libraries, and the distribution's has.
+  system_compiler = find_program('/usr/bin/c++', required: false)
+  if compiler.links('int main() { return 0; }', args: small_args)
+    small_compiler = compiler.cmd_array()
+  elif system_compiler.found() and run_command(
+    system_compiler, '-shared', '-x', 'c++', '/dev/null', '-o', meson.current_build_dir() / 'trial-32.so', small_args,
+    check: false,
+  ).returncode() == 0
+    small_compiler = [system_compiler.full_path()]
+  endif
+endif
 pads = []
 foreach name, preload : preloads
   pads += shared_module(
@@ -71,13 +83,13 @@ foreach name, preload : preloads
     gnu_symbol_visibility: 'hidden',
     override_options: ['b_sanitize=none'],
   )
-  if has_32_bits
+  if small_compiler.length() > 0
     pads += custom_target(
       name + '-32',
       input: preload['sources'],
       depend_files: preload['headers'] + files('interpose.h'),
       output: 'lib' + name + '-32.so',
-      command: compiler.cmd_array() + pads_args + [
+      command: small_compiler + pads_args + [
         '-std=c++23', '-fPIC', '-shared', '-fno-exceptions', '-fvisibility=hidden', '-o', '@OUTPUT@', '@INPUT@',
         '-I' + meson.project_source_root(), '-I' + meson.project_source_root() / shared / '..',
       ] + small_args,

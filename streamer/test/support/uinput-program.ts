@@ -11,7 +11,7 @@ import { Reader } from './gamepad-reader.ts'
 export async function compileUinputProgram(folder: string, bits: 32 | 64): Promise<string> {
   const program = join(folder, `uinput${bits}`)
   const source = join(import.meta.dirname, 'uinput-ways.c')
-  await promisify(execFile)('gcc', [...(bits === 32 ? ['-m32'] : []), source, '-o', program])
+  await promisify(execFile)('/usr/bin/gcc', [...(bits === 32 ? ['-m32'] : []), source, '-o', program])
   return program
 }
 
