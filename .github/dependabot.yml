@@ -17,6 +17,8 @@ updates:
     ignore:
       - { dependency-name: "node-linux-*", update-types: ["version-update:semver-major"] }
       - { dependency-name: "@types/node", update-types: ["version-update:semver-major"] }
+      # It must be the version that acme-client uses (local/src/network/self-signed.ts).
+      - { dependency-name: "@peculiar/x509", update-types: ["version-update:semver-major"] }
 
   - package-ecosystem: github-actions
     directory: /

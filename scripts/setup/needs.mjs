@@ -144,6 +144,9 @@ function vaDriverFolders() {
   return [...usual, ...(process.env.LIBVA_DRIVERS_PATH?.split(':') ?? [])]
 }
 
+/** Node's own builds load it. */
+export const nodeLibrary = ['library', 'libatomic.so.1', 'libatomic1, libatomic, gcc-libs, libatomic1']
+
 /** Only `--moonlight` needs these. */
 export const moonlightNeeds = [
   ['module', 'libenet', 'libenet-dev, enet-devel, enet, enet-devel'],

@@ -7,9 +7,12 @@ import { existsSync } from 'node:fs'
 import { access, constants, mkdir, mkdtemp, readFile, realpath, rename, rm } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
+import { installPackages } from './apt.mjs'
 import { plainEnvironment, run, withRetries } from './command.mjs'
 import { SetupError } from './errors.mjs'
+import { explainNeeds, nodeLibrary } from './needs.mjs'
 import { cacheRoot, readRecord, root } from './paths.mjs'
+import { hasApt } from './system.mjs'
 
 /**
  * What is installed and where follows from the lock file alone: these win over the user's own settings (NODE_ENV, ~/.npmrc,
@@ -86,10 +89,29 @@ async function provideNode(progress) {
   const { version } = (await lockedPackages())[`node_modules/node-linux-${arch()}`] ?? {}
   const folder = join(cacheRoot(), 'node', `${version}-${arch()}`)
   const node = join(folder, 'bin', 'node')
-  if (spawnSync(node, ['--version'], { encoding: 'utf8' }).stdout?.trim() === `v${version}`) return node
+  if (spawnSync(node, ['--version'], { encoding: 'utf8' }).stdout?.trim() === `v${version}` || lacksLibrary(node))
+    return node
   progress.update('downloading Node 26')
   await downloadNode(folder)
   return node
+}
+
+function lacksLibrary(node) {
+  return spawnSync(node, ['--version'], { encoding: 'utf8' }).stderr?.includes(nodeLibrary[1]) === true
+}
+
+/**
+ * Node's own builds need libatomic, which a minimal system lacks even with its distribution's Node.
+ * @param {string} node
+ * @param {import('./progress.mjs').Progress} progress
+ * @throws {SetupError} with the command that installs it, where the set-up may not
+ */
+export async function provideNodeLibrary(node, progress) {
+  if (!lacksLibrary(node)) return
+  if (hasApt() && process.getuid() === 0 && !process.env.NESTRI_SKIP_PACKAGES)
+    return await installPackages(['libatomic1'], progress)
+  const { problem, whatToDo } = explainNeeds([nodeLibrary])
+  throw new SetupError(problem, { whatToDo })
 }
 
 /** Runs `npm ci` in a folder with a lock file. */
@@ -115,6 +137,7 @@ export async function installNpmPackages(progress) {
   const onRetry = (error, pauseMs) => progress.note(`${error.message}; again in ${pauseMs / 1000} s`)
   const npm = await findNpm()
   const node = await withRetries(() => provideNode(progress), onRetry)
+  await provideNodeLibrary(node, progress)
   progress.update('npm ci')
   await withRetries(() => installLocked(root, { npm, node }), onRetry)
   if (await npmRecordMatches()) return

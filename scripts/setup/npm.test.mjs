@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
 import { run } from './command.mjs'
-import { findNpm, installLocked } from './npm.mjs'
+import { findNpm, installLocked, provideNodeLibrary } from './npm.mjs'
 import { pinnedNode } from './paths.mjs'
 
 /** What people have set for other projects. */
@@ -49,4 +49,16 @@ test('tools for building are installed whatever the user has told npm', async (t
     await assert.doesNotReject(access(tool), JSON.stringify(settings))
     await rm(join(folder, 'node_modules'), { recursive: true })
   }
+})
+
+test('a system without libatomic gets the command that installs it', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'nestri-npm-'))
+  t.after(() => rm(folder, { recursive: true, force: true }))
+  const node = join(folder, 'node')
+  const complaint = 'error while loading shared libraries: libatomic.so.1: cannot open shared object file'
+  await writeFile(node, `#!/bin/sh\necho '${complaint}' >&2\nexit 127\n`, { mode: 0o755 })
+  process.env.NESTRI_SKIP_PACKAGES = '1'
+  t.after(() => delete process.env.NESTRI_SKIP_PACKAGES)
+  await assert.rejects(provideNodeLibrary(node), { message: /lacks libatomic\.so\.1/, whatToDo: /libatomic1/ })
+  await assert.doesNotReject(provideNodeLibrary(pinnedNode))
 })

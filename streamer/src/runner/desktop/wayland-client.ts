@@ -189,7 +189,7 @@ class Connection {
     this.#answerMs = answerMs
     this.#socket = socket
     this.#closed.promise.catch(() => undefined)
-    socket.on('data', (chunk) => this.#take(chunk))
+    socket.on('data', (chunk: Buffer) => this.#take(chunk))
     socket.on('error', (error) => this.#closed.reject(error))
     socket.on('close', () => this.#closed.reject(new Error('the compositor closed the connection')))
     this.on(DISPLAY, ({ opcode, body }) => {

@@ -242,7 +242,7 @@ class Input {
       this.#error ??= error
       this.#wake?.()
     }
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       this.#bytes = Buffer.concat([this.#bytes, chunk])
       this.#wake?.()
     })
