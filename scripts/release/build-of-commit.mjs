@@ -29,7 +29,15 @@ export function runInCommit(commit, work, args) {
       filter: (path) => !basename(path).startsWith('making-'),
     })
   }
-  const env = { ...process.env, MEDIASOUP_WORKER_BIN: undefined, NESTRI_SKIP_SETUP: undefined, NESTRI_CACHE: cache }
+  // A release gets the distribution's compiler. Its worker would not start in its image with a newer libstdc++.
+  const PATH = `/usr/bin:${process.env.PATH}`
+  const env = {
+    ...process.env,
+    PATH,
+    MEDIASOUP_WORKER_BIN: undefined,
+    NESTRI_SKIP_SETUP: undefined,
+    NESTRI_CACHE: cache,
+  }
   /** @type {(program: string, words: readonly string[]) => string} */
   const run = (program, words) =>
     execFileSync(program, words, { cwd: clone, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] })

@@ -66,7 +66,7 @@ if host_machine.cpu_family() == 'x86_64'
   if compiler.links('int main() { return 0; }', args: small_args)
     small_compiler = compiler.cmd_array()
   elif system_compiler.found() and run_command(
-    system_compiler, '-shared', '-x', 'c++', '/dev/null', '-o', meson.current_build_dir() / 'trial-32.so', small_args,
+    system_compiler, '-shared', '-x', 'c++', '/dev/null', '-o', meson.current_build_dir() / 'compiler-trial', small_args,
     check: false,
   ).returncode() == 0
     small_compiler = [system_compiler.full_path()]

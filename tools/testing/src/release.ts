@@ -15,6 +15,17 @@ export function setUpRelease(commit: string, goal: 'relay' | 'start'): RelayHost
   if (!existsSync(clone)) execFileSync('git', ['clone', '--quiet', '--no-checkout', ROOT, clone])
   execFileSync('git', ['checkout', '--quiet', commit], { cwd: clone })
   const env = ['--unset=NESTRI_SKIP_SETUP', 'MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1']
-  execFileSync('env', [...env, process.execPath, 'scripts/setup.mjs', '--for', goal], { cwd: clone })
+  // A release gets the distribution's compiler, for which it was written.
+  const setUp = [
+    'sh',
+    '-c',
+    'PATH=/usr/bin:$PATH exec "$@"',
+    'sh',
+    process.execPath,
+    'scripts/setup.mjs',
+    '--for',
+    goal,
+  ]
+  execFileSync('env', [...env, ...setUp], { cwd: clone })
   return { command: (program, args) => [program, args.map((arg) => arg.replace(ROOT, () => clone))] }
 }
