@@ -75,7 +75,7 @@ function allowOnly(ours: readonly string[], others: readonly string[]): ['error'
 export default defineConfig({
   plugins: ['typescript', 'import', 'node', 'unicorn', 'oxc', 'promise'],
   categories: { correctness: 'error' },
-  env: { node: true, es2024: true },
+  env: { node: true, es2025: true },
   ignorePatterns: ['**/*.gen.ts', '**/dist/**', '**/dist-new/**', '**/build/**'],
   rules: {
     'typescript/no-floating-promises': [
@@ -93,6 +93,8 @@ export default defineConfig({
     eqeqeq: ['error', 'always', { null: 'ignore' }],
     'unicorn/no-useless-spread': 'off',
     'typescript/no-misused-spread': 'off',
+    // It refuses `void (await call())`, with which an arrow function says that it returns nothing.
+    'typescript/no-meaningless-void-operator': 'off',
     'prefer-const': 'error',
     'no-var': 'error',
     'typescript/no-unsafe-argument': 'error',

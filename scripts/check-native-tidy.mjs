@@ -95,7 +95,7 @@ async function tidy(file) {
     writeFileSync(marker, '')
   } catch (error) {
     const { stdout, stderr } = /** @type {import('node:child_process').ExecFileException} */ (error)
-    process.stderr.write(`${stdout}${stderr}`)
+    process.stderr.write([stdout, stderr].join(''))
     process.exitCode = 1
   }
 }

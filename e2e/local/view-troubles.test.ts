@@ -127,10 +127,11 @@ describe('nestri view', () => {
   })
 
   test('a link that is cut, or leads nowhere, is told', long, async () => {
+    const closedPort = await freePorts(1)
     await Promise.all([
       endsWith(startView([`${relay.url}/?room=a`], screen.env), /ERR_TOKEN_MISSING/),
       endsWith(
-        startView([`http://127.0.0.1:${await freePorts(1)}/?room=a`], screen.env),
+        startView([`http://127.0.0.1:${closedPort}/?room=a`], screen.env),
         /cannot be reached: nothing listens there/,
       ),
     ])

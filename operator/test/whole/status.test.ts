@@ -187,8 +187,8 @@ test('sees a leader whose clock is wrong, and says what a user may not read', as
   })
   const [all, few, none] = await Promise.all([
     reasonsFor(admin),
-    reasonsFor(await server.kubeconfigFor('ada')),
-    status(await server.kubeconfigFor('nobody')),
+    server.kubeconfigFor('ada').then(reasonsFor),
+    server.kubeconfigFor('nobody').then(status),
   ])
   assert.deepEqual(all, ['ok Valid', 'ok Leading'])
   assert.deepEqual(few, ['ok NotChecked', 'warning Forbidden'])
