@@ -133,7 +133,7 @@ test('a manager fills caches, leads, reconciles, answers probes, and ends in ord
     /^controller_runtime_reconcile_total\{controller="copy",result="success"\} [2-9]$/m,
     /^workqueue_adds_total\{name="copy"\} [2-9]$/m,
     /^workqueue_longest_running_processor_seconds\{name="copy"\} 0$/m,
-    /^nestri_build_info\{version="0\.1\.0",node="v24/m,
+    /^nestri_build_info\{version="0\.1\.0",node="v26/m,
     /^nodejs_eventloop_lag_p99_seconds /m,
     /^rest_client_request_duration_seconds_count\{verb="apply"/m,
   ]) {

@@ -60,7 +60,7 @@ test('rooms that are applied at once share a relay out and do not exceed what it
   await Promise.all(names.map(async (name) => await world.apply(name, SIMPLE)))
   const rooms = await Promise.all(
     names.map(
-      async (name) => await world.until(name, `${name} looked at`, ({ status }) => status?.conditions !== undefined),
+      async (name) => await world.until(name, `${name} looked at`, ({ status }) => status?.observedGeneration === 1),
     ),
   )
   assert.equal(rooms.filter(({ status }) => status?.relay?.pod === 'main-0').length, 3)
