@@ -96,7 +96,9 @@ for (const { commit, folder } of releases) {
     cpSync(join(from, 'home'), home.path, { recursive: true })
     execFileSync('tar', [...TAR_OPTIONS, '-xf', join(from, 'data.tar.gz'), '-C', home.path])
     // An update leaves the unit's copy of the worker behind. released-programs.test.ts has the real one of 0.1.0.
-    writeFileSync(join(home.path, 'mediasoup-worker'), '#!/bin/false --libwebrtcFieldTrials\n', { mode: 0o755 })
+    writeFileSync(join(home.path, 'mediasoup-worker'), "#!/bin/false\n# you don't seem to be my real father!\n", {
+      mode: 0o755,
+    })
     await using _ = await openHousehold(from, home.path, clockAt(then.atUnixMs))
     await assertOpensWhole(from, home.path, then)
   })

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+// The relay relies on this. Otherwise mediasoup would keep a departed viewer's connection for the life of the worker.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { createWorker } from 'mediasoup'
-import { closeLatecomers } from '../src/sfu/latecomers.ts'
 
-test('what comes about in a transport that was closed meanwhile is closed too', async (t) => {
+test('nothing is created in a transport or router that was closed meanwhile', async (t) => {
   const worker = await createWorker({ logLevel: 'warn' })
   t.after(() => worker.close())
-  closeLatecomers(worker)
   const router = await worker.createRouter()
   const open = async (): ReturnType<typeof router.createPipeTransport> =>
     await router.createPipeTransport({ listenInfo: { protocol: 'udp', ip: '127.0.0.1' }, enableSctp: true })
@@ -21,10 +20,10 @@ test('what comes about in a transport that was closed meanwhile is closed too', 
     there.consumeData({ dataProducerId: source.id }),
   ]
   there.close()
-  for (const part of await Promise.all(late)) assert.equal(part.closed, true)
+  await Promise.all(late.map(async (part) => await assert.rejects(part, /Transport closed/)))
   assert.equal(source.closed, false)
 
   const transport = open()
   router.close()
-  assert.equal((await transport).closed, true)
+  await assert.rejects(transport, /Router closed/)
 })

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The worker encrypts a viewer's packets when they leave, one viewer after the other. Each viewer decrypts every one, once
-// and in order, over the roll-over of the sequence numbers (RFC 3711 §3.3.1) and while others leave.
+// and in order, over the roll-over of the sequence numbers (RFC 3711 §3.3.1) and while others leave. The handshake
+// before that fits the MTU.
 
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { mkdtempDisposableSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import test from 'node:test'
 import { waitFor, withDeadline } from '@nestri/runtime'
 import { buildRtp, parseRtp } from '@nestri/testing'
@@ -49,7 +53,8 @@ interface Viewer {
   payloads: Uint8Array[]
 }
 
-async function join(router: Router, webRtcServer: WebRtcServer, producerId: string): Promise<Viewer> {
+/** `viaPort` is told to the viewer in place of the worker's. */
+async function join(router: Router, webRtcServer: WebRtcServer, producerId: string, viaPort?: number): Promise<Viewer> {
   const transport = await router.createWebRtcTransport({ webRtcServer })
   const consumer = await transport.consume({ producerId, rtpCapabilities: router.rtpCapabilities, mid: 'audio' })
   const peer = new PeerConnection('viewer', { iceServers: [], bindAddress: IP, disableAutoNegotiation: true })
@@ -69,7 +74,8 @@ async function join(router: Router, webRtcServer: WebRtcServer, producerId: stri
     { use: 'media', kind: 'audio', mid: 'audio', parameters: consumer.rtpParameters, active: true },
   ]
   const { usernameFragment, password } = iceParameters
-  const description = { usernameFragment, password, fingerprint, candidates: iceCandidates, sctp: undefined }
+  const candidates = iceCandidates.map((candidate) => ({ ...candidate, port: viaPort ?? candidate.port }))
+  const description = { usernameFragment, password, fingerprint, candidates, sctp: undefined }
   const offer = writeViewerOffer({ sessionId: '1', version: 1, transport: description, sections, streams: 'one' })
   const answered = new Promise<string>((resolve) => peer.onLocalDescription(resolve))
   peer.setRemoteDescription(offer, 'offer')
@@ -132,4 +138,36 @@ test('every viewer decrypts every packet in order, while others leave', { timeou
     )
   }
   assert.equal(worker.died, false)
+})
+
+test('a handshake with a large certificate is split into datagrams that fit the MTU', async (t) => {
+  const [mtuBytes, commentBytes, handshakeRecord] = [1_200, 3_000, 22]
+  using folder = mkdtempDisposableSync(`${tmpdir()}/nestri-dtls-`)
+  const [dtlsCertificateFile, dtlsPrivateKeyFile] = [`${folder.path}/certificate`, `${folder.path}/key`]
+  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', dtlsPrivateKeyFile]
+  const content = ['-subj', '/CN=test', '-addext', `nsComment=${'x'.repeat(commentBytes)}`]
+  execFileSync('openssl', ['req', '-x509', ...key, ...content, '-out', dtlsCertificateFile], { stdio: 'pipe' })
+  const worker = await createWorker({ dtlsCertificateFile, dtlsPrivateKeyFile })
+  t.after(() => worker.close())
+  const router = await worker.createRouter({ mediaCodecs: [{ kind: 'audio', ...OPUS }] })
+  const server = await worker.createWebRtcServer({ listenInfos: [{ protocol: 'udp', ip: IP }] })
+  const workerPort = (await server.dump()).udpSockets[0]?.port
+  const ingest = await router.createPlainTransport({ listenInfo: { protocol: 'udp', ip: IP } })
+  const producer = await ingest.produce({
+    kind: 'audio',
+    rtpParameters: { codecs: [{ ...OPUS, payloadType: PAYLOAD_TYPE }], encodings: [{ ssrc: SSRC }] },
+  })
+  await using proxy = createSocket('udp4').bind(0, IP)
+  await once(proxy, 'listening')
+  const sizes: number[] = []
+  let viewerPort = 0
+  proxy.on('message', (bytes, { port }) => {
+    if (port !== workerPort) viewerPort = port
+    else if (bytes[0] === handshakeRecord) sizes.push(bytes.length)
+    proxy.send(bytes, port === workerPort ? viewerPort : workerPort, IP)
+  })
+  const { peer } = await join(router, server, producer.id, proxy.address().port)
+  peer.close()
+  assert.ok(sizes.reduce((sum, size) => sum + size, 0) > commentBytes, sizes.join(' '))
+  assert.ok(Math.max(...sizes) <= mtuBytes, sizes.join(' '))
 })

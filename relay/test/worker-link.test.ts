@@ -2,12 +2,15 @@
 // The messages between the relay and the real worker. worker-parity.test.ts covers FEC.
 
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
 import type { LinkReport } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { workerBin } from 'mediasoup'
 import type { RtpParameters } from 'mediasoup/types'
 import { withKnownExtensions } from '../src/sfu/router-codecs.ts'
 import { ViewerLink } from '../src/sfu/viewer-link.ts'
+import { WORKER_TEXTS } from '../src/sfu/worker-binary.ts'
 import { openPlainStream } from './support/plain-stream.ts'
 
 const TRANSPORT_FEEDBACK = 15
@@ -78,4 +81,9 @@ test('the worker takes a stream with a header extension that only released relay
     rtpParameters.headerExtensions?.map(({ id }) => id),
     [11],
   )
+})
+
+test('the worker has the texts by which the relay tells it from an older one', async () => {
+  const bytes = await readFile(workerBin)
+  for (const text of Object.values(WORKER_TEXTS)) assert.ok(bytes.includes(text), text)
 })

@@ -66,7 +66,7 @@ async function openReceiver(family: SocketType, address: string): Promise<Receiv
 }
 
 async function openPlain(router: Router, ip: string): Promise<PlainTransport> {
-  return router.createPlainTransport({ listenInfo: { protocol: 'udp', ip }, rtcpMux: true, comedia: false })
+  return router.createPlainTransport({ listenInfo: { protocol: 'udp', ip }, comedia: false })
 }
 
 interface Stream {

@@ -21,7 +21,12 @@ export const sharedHeader = join(root, 'packages', 'native', 'rtp', 'link_meter.
 
 const upstreamFolder = join(root, 'node_modules', 'mediasoup', 'worker')
 /** Without these patches upstream's source is not built with the distribution's libraries. */
-export const neededPatches = ['02-meson-version.patch', '03-precompiled-header.patch']
+export const neededPatches = [
+  '01-openssl-3.patch',
+  '02-meson-version.patch',
+  '03-precompiled-header.patch',
+  '11-standard-containers.patch',
+]
 const BUILD_WITHIN_MS = 30 * 60_000
 const MIB = 1024 * 1024
 
@@ -101,8 +106,8 @@ const NO_WARNINGS = '-Dwarning_level=0'
 /** A worker built on Debian goes into images and releases, whose libstdc++ may be older than this machine's compiler. */
 const STATIC_RUNTIME = '-Dcpp_link_args=-static-libstdc++ -static-libgcc'
 
-/** One of the headers that a single run of the generator makes together. */
-const GENERATED_HEADER = 'fbs/FBS/transport.h'
+/** Upstream's target for all headers that flatc generates. */
+const GENERATED_HEADERS = 'flatbuffers-generator'
 
 /**
  * Builds the worker in `folder`, where an earlier build of the same may have been interrupted.
@@ -158,7 +163,7 @@ async function compile(folder, progress, { srtp, asUpstream, inUnits }) {
   progress.update('compiling')
   const eachMib = inUnits ? UNIT_MIB : FILE_MIB
   // The precompiled header includes generated ones, which must exist before the compiler starts.
-  await run('ninja', [GENERATED_HEADER, '-C', output], options)
+  await run('ninja', [GENERATED_HEADERS, '-C', output], options)
   await run('ninja', ['mediasoup-worker', '-C', output, `-j${jobs(eachMib)}`], { ...options, onLine })
   return join(output, 'mediasoup-worker')
 }

@@ -12,12 +12,10 @@ import { SetupError } from './errors.mjs'
 /** The path of a media packet from one socket to another. `npm run bench:fanout` shows if a file is missing here. */
 const HOT = [
   /^src\/(DepLibUV|Shared|handles\/(Udp|TcpConnection)\w*)\.cpp$/,
-  /^src\/RTC\/(Transport|TransportTuple|WebRtcTransport|WebRtcServer|UdpSocket|TcpConnection|SrtpSession)\.cpp$/,
+  /^src\/RTC\/(Transport|TransportTuple|WebRtcTransport|WebRtcServer|UdpSocket|TcpConnection|SRTP\/SrtpSession)\.cpp$/,
   /^src\/RTC\/(Router|Producer|Consumer|(Simple|Simulcast|Pipe)?ProducerStreamManager|RtpListener)\.cpp$/,
   /^src\/RTC\/(FanOut|Parity|ViewerLink|SeqManager|RateCalculator|Serializable|RTP\/\w+)\.cpp$/,
 ]
-/** Upstream's next RTCP implementation, which nothing calls yet. */
-const UNUSED = /^src\/RTC\/NEW_RTCP\//
 const STATIC = /^(\t*)(?:(?:alignas\(\d+\)|inline|thread_local)\s+)*static\s[\w:<>,*& ]*?\b(\w+)\s*(?=[[({=;])/gm
 
 const SOURCE_LIST = /^common_sources = \[[^\]]*\]/m
@@ -87,8 +85,7 @@ export async function compileInUnits(folder) {
   if (list === undefined || !PRECOMPILED_HEADER.test(text)) {
     throw new SetupError(`${build} lacks common_sources or cpp_pch`)
   }
-  // In alphabetical order, RTCP/Feedback.cpp specializes its templates before RTCP/Packet.cpp uses them.
-  const paths = [...list.matchAll(/'([^']+)'/g)].flatMap(([, path = '']) => (UNUSED.test(path) ? [] : path)).sort()
+  const paths = [...list.matchAll(/'([^']+)'/g)].map(([, path = '']) => path).sort()
   const hot = paths.filter((path) => HOT.some((pattern) => pattern.test(path)))
   const cold = paths.filter((path) => !hot.includes(path))
   await writeUnit(folder, 'hot.cpp', hot)

@@ -28,10 +28,10 @@ test('a static variable inside a function keeps its name', () => {
   assert.deepEqual(renamed(text, text), [text, text])
 })
 
-test('files on the path of a packet go into the hot unit, and the other used files into the cold one', async (t) => {
+test('files on the path of a packet go into the hot unit, and the other files into the cold one', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'nestri-units-'))
   t.after(async () => await rm(folder, { recursive: true }))
-  const listed = ['src/Worker.cpp', 'src/RTC/RTP/Packet.cpp', 'src/RTC/Consumer.cpp', 'src/RTC/NEW_RTCP/Packet.cpp']
+  const listed = ['src/Worker.cpp', 'src/RTC/RTP/Packet.cpp', 'src/RTC/Consumer.cpp', 'src/RTC/SRTP/SrtpSession.cpp']
   for (const path of [...listed, 'src/main.cpp']) {
     await mkdir(dirname(join(folder, path)), { recursive: true })
     await writeFile(join(folder, path), `// text of ${path}`)
@@ -43,7 +43,11 @@ test('files on the path of a packet go into the hot unit, and the other used fil
   await writeFile(build, `${await readFile(build, 'utf8')}  cpp_pch: 'pch/worker.hpp',\n`)
   await compileInUnits(folder)
   const filesIn = async (unit = '') => (await readFile(join(folder, unit), 'utf8')).match(/(?<=text of ).*/g)
-  assert.deepEqual(await filesIn('hot.cpp'), ['src/RTC/Consumer.cpp', 'src/RTC/RTP/Packet.cpp'])
+  assert.deepEqual(await filesIn('hot.cpp'), [
+    'src/RTC/Consumer.cpp',
+    'src/RTC/RTP/Packet.cpp',
+    'src/RTC/SRTP/SrtpSession.cpp',
+  ])
   assert.deepEqual(await filesIn('cold.cpp'), ['src/Worker.cpp', 'src/main.cpp'])
   assert.match(await readFile(build, 'utf8'), /^common_sources = \['hot.cpp'\]\n {2}link_whole: .*'cold.cpp'/s)
 })

@@ -118,7 +118,7 @@ async function makeWay(worker: Worker, home: AddressInfo): Promise<number> {
     mediaCodecs: [{ kind: 'audio', ...codec, preferredPayloadType: PAYLOAD_TYPE }],
   })
   const open = async (comedia: boolean): Promise<PlainTransport> =>
-    await router.createPlainTransport({ listenInfo: { protocol: 'udp', ip: LOOPBACK }, rtcpMux: true, comedia })
+    await router.createPlainTransport({ listenInfo: { protocol: 'udp', ip: LOOPBACK }, comedia })
   const [inbound, outbound] = await Promise.all([open(true), open(false)])
   await outbound.connect({ ip: LOOPBACK, port: home.port })
   const { id: producerId } = await inbound.produce({

@@ -8,6 +8,7 @@ import { isUnknownH265 } from './h265.ts'
 import type { IngestOffer, TransportDescription } from './media-types.ts'
 import type { MediaSource } from './media-source.ts'
 import type { Peer } from './media-workers.ts'
+import { producerCounters } from './stream-counters.ts'
 import { openTransport } from './transport.ts'
 import type { TransportLocation } from './transport.ts'
 
@@ -93,8 +94,8 @@ export class Ingest implements MediaSource {
   /** RTP packets that have arrived so far, of picture and sound. */
   async packetsReceived(): Promise<number> {
     const producers = [this.video, this.audio].filter((producer) => producer !== undefined)
-    const stats = await Promise.all(producers.map(async (producer) => await producer.getStats()))
-    return stats.flat().reduce((sum, { packetCount }) => sum + packetCount, 0)
+    const counters = await Promise.all(producers.map(producerCounters))
+    return counters.reduce((sum, stream) => sum + (stream?.packets ?? 0), 0)
   }
 
   /** Lets a player's data reach the runner; the consumer's stream id is what the runner opens. */

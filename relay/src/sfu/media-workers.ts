@@ -9,13 +9,10 @@ import type { Logger } from '@nestri/runtime'
 import { createWorker } from 'mediasoup'
 import type { TransportListenInfo, WebRtcServer, WebRtcTransport, Worker } from 'mediasoup/types'
 import { watchForHang } from './hung-worker.ts'
-import { closeLatecomers } from './latecomers.ts'
 import type { Candidate } from './media-types.ts'
 
 /** How long a connection waits for a worker that is being replaced, in ms; a start takes well under 1 s. */
 const REPLACE_DEADLINE_MS = 10_000
-
-const SHUTDOWN_RACE_MS = 30
 
 /** The relay's addresses and ports as seen from outside. */
 interface ExternalAddresses {
@@ -220,8 +217,6 @@ export class MediaWorkers implements AsyncDisposable {
   }
 
   async #replace(slot: WorkerSlot, error: Error): Promise<void> {
-    // Ctrl-C and a container's stop reach the workers as well as us: give our own end the time to be known.
-    await pause(SHUTDOWN_RACE_MS, this.#closing.signal)
     if (this.#closing.signal.aborted) return
     this.deaths++
     this.#options.log.error({ err: error, slot: slot.index }, 'media worker died')
@@ -250,7 +245,6 @@ async function startWorker(
   port: number,
 ): Promise<{ worker: Worker; server: WebRtcServer; port: number }> {
   const { workerBin } = options
-  const forgetSignals = signalListenersAddedFromNow()
   const worker = await createWorker({
     // Unknown ICE user names are logged at `warn` by tag: a flood of junk must not become a flood of log lines.
     logLevel: 'error',
@@ -260,8 +254,6 @@ async function startWorker(
     const detail = error instanceof Error ? error.message : String(error)
     throw new NestriError('ERR_WORKER', { detail }, { cause: error })
   })
-  forgetSignals()
-  closeLatecomers(worker)
   try {
     const chosen = port === 0 ? await freePorts() : port
     const server = await worker.createWebRtcServer({ listenInfos: listenInfos(options, chosen) })
@@ -293,17 +285,4 @@ function listenInfos({ listenAddresses, ownAddresses }: MediaWorkersOptions, por
       recvBufferSize: SOCKET_BUFFER_BYTES,
     })),
   )
-}
-
-/** mediasoup closes its workers on signals by itself, before we have told anybody: takes those listeners away again. */
-function signalListenersAddedFromNow(): () => void {
-  const signals = ['SIGINT', 'SIGTERM'] as const
-  const before = new Set(signals.flatMap((signal) => process.listeners(signal)))
-  return () => {
-    for (const signal of signals) {
-      for (const listener of process.listeners(signal)) {
-        if (!before.has(listener)) process.removeListener(signal, listener)
-      }
-    }
-  }
 }

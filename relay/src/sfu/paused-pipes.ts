@@ -13,11 +13,15 @@ interface RequestWriter {
 
 // The package does not export its message classes.
 const load = createRequire(import.meta.resolve('mediasoup'))
-const { ConsumeRequest } = load('./fbs/transport.js') as { ConsumeRequest: RequestWriter }
-const { Type } = load('./fbs/rtp-parameters.js') as { Type: { PIPE: number } }
+const { TransportConsumeRequest: ConsumeRequest } = load('./fbs/rtc/transport-consume-request.js') as {
+  TransportConsumeRequest: RequestWriter
+}
+const { RtpParametersType } = load('./fbs/rtc/rtp/types/rtp-parameters-type.js') as {
+  RtpParametersType: { PIPE: number }
+}
 
 const { addType } = ConsumeRequest
 ConsumeRequest.addType = (builder, type): void => {
   addType(builder, type)
-  if (type === Type.PIPE) ConsumeRequest.addPaused(builder, true)
+  if (type === RtpParametersType.PIPE) ConsumeRequest.addPaused(builder, true)
 }

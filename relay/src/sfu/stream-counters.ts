@@ -2,7 +2,7 @@
 // Reads the media workers' video stream counters for metrics. Call it sparingly: each stream costs a request to its
 // worker.
 
-import type { Consumer, Producer } from 'mediasoup/types'
+import type { Consumer, InboundRtpStats, OutboundRtpStats, Producer } from 'mediasoup/types'
 
 /** Counters of one video stream since it began; they only grow, except round-trip time and jitter. */
 export interface StreamCounters {
@@ -11,7 +11,9 @@ export interface StreamCounters {
   direction: 'in' | 'out'
   /** Whether it goes to a player who has a seat. */
   isSeated?: boolean
+  /** Each packet counts once, even if it was sent again. */
   packets: number
+  /** With RTP headers. */
   bytes: number
   packetsLost: number
   retransmitted: number
@@ -23,20 +25,53 @@ export interface StreamCounters {
   jitterSeconds: number
 }
 
-const VIDEO_CLOCK_HZ = 90_000
+interface SentCounters extends StreamCounters {
+  /** Share of packets lost by the newest receiver report, 0..1. */
+  recentLossFraction: number
+}
 
 /** Counters of what a runner sends; undefined when the stream has ended or not begun. */
 export async function producerCounters(producer: Producer): Promise<StreamCounters | undefined> {
   if (producer.closed) return undefined
-  const [stat] = await producer.getStats()
-  return stat === undefined ? undefined : countersOf(producer.id, 'in', stat)
+  const stats = await producer.getStats()
+  const received = stats.find((stat) => stat.type === 'inbound-rtp')
+  if (received === undefined) return undefined
+  // mediasoup counts all that comes in the retransmission stream, including padding and duplicates.
+  const { packetsReceived, packetsRepaired, retransmittedPacketsReceived = packetsRepaired } = received
+  return {
+    id: producer.id,
+    direction: 'in',
+    packets: packetsReceived - retransmittedPacketsReceived + packetsRepaired,
+    bytes: received.bytesReceived + received.headerBytesReceived,
+    packetsLost: Math.max(0, received.packetsLost),
+    retransmitted: packetsRepaired,
+    ...requestsOf(received),
+    roundTripSeconds: stats.find((stat) => stat.type === 'remote-outbound-rtp')?.roundTripTime,
+    jitterSeconds: received.jitter,
+  }
 }
 
 /** Counters of what a viewer is sent; undefined when the stream has ended or not begun. */
-export async function consumerCounters(consumer: Consumer): Promise<StreamCounters | undefined> {
+export async function consumerCounters(consumer: Consumer): Promise<SentCounters | undefined> {
   if (consumer.closed) return undefined
-  const stat = (await consumer.getStats()).find(({ type }) => type === 'outbound-rtp')
-  return stat === undefined ? undefined : countersOf(consumer.id, 'out', stat)
+  const stats = await consumer.getStats()
+  const sent = stats.find((stat) => stat.type === 'outbound-rtp')
+  if (sent === undefined) return undefined
+  // It is missing until the receiver's first report.
+  const remote = stats.find((stat) => stat.type === 'remote-inbound-rtp')
+  return {
+    id: consumer.id,
+    direction: 'out',
+    packets: sent.packetsSent - sent.retransmittedPacketsSent,
+    // mediasoup has no separate count for the headers of retransmissions, so those stay in.
+    bytes: sent.bytesSent - sent.retransmittedBytesSent + sent.headerBytesSent,
+    packetsLost: Math.max(0, remote?.packetsLost ?? 0),
+    retransmitted: sent.retransmittedPacketsSent,
+    ...requestsOf(sent),
+    roundTripSeconds: remote?.roundTripTime,
+    jitterSeconds: remote?.jitter ?? 0,
+    recentLossFraction: remote?.fractionLost ?? 0,
+  }
 }
 
 /** The counters that were told; a stream that ends while it is asked has none. */
@@ -47,21 +82,6 @@ export async function settledCounters(
   return answers.flatMap((answer) => (answer.status === 'fulfilled' ? (answer.value ?? []) : []))
 }
 
-type Stat = Awaited<ReturnType<Consumer['getStats']>>[number]
-
-function countersOf(id: string, direction: 'in' | 'out', stat: Stat): StreamCounters {
-  return {
-    id,
-    direction,
-    packets: stat.packetCount,
-    bytes: stat.byteCount,
-    packetsLost: Math.max(0, stat.packetsLost),
-    retransmitted: stat.packetsRetransmitted,
-    nacks: stat.nackCount,
-    plis: stat.pliCount,
-    firs: stat.firCount,
-    roundTripSeconds:
-      stat.roundTripTime === undefined || stat.roundTripTime <= 0 ? undefined : stat.roundTripTime / 1_000,
-    jitterSeconds: stat.jitter / VIDEO_CLOCK_HZ,
-  }
+function requestsOf(stat: InboundRtpStats | OutboundRtpStats): Pick<StreamCounters, 'nacks' | 'plis' | 'firs'> {
+  return { nacks: stat.nackCount, plis: stat.pliCount, firs: stat.firCount }
 }

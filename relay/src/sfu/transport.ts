@@ -29,7 +29,7 @@ export interface TransportLocation {
 export async function openTransport(
   { workers, slot, router }: TransportLocation,
   peer: Peer,
-  options: Omit<WebRtcTransportOptions, 'webRtcServer' | 'listenInfos' | 'listenIps'>,
+  options: Omit<WebRtcTransportOptions, 'webRtcServer' | 'listenInfos'>,
 ): Promise<OpenTransport> {
   const transport = await router.createWebRtcTransport({
     webRtcServer: slot.server,

@@ -16,11 +16,12 @@ export const SCHEMA = {
   Report: ['delayMs', 'arrivedMs', 'ageMs', 'receivedBytes', 'lostBytes', 'inFlightBytes', 'mediaBytes'],
 } as const
 
-/** Both the method and the body type (relay/worker/patches/07-viewer-link.patch). */
+/** The type of the request's body (relay/worker/patches/07-viewer-link.patch). */
 const VIEWERLINK_CONTROL = 200
-// The package does not export its method numbers.
-const { Method } = createRequire(import.meta.resolve('mediasoup'))('./fbs/request.js') as {
-  Method: { TRANSPORT_DUMP: number }
+// The package does not export the types of its requests.
+const load = createRequire(import.meta.resolve('mediasoup'))
+const { ChannelRequestBody } = load('./fbs/channel/channel-request-body.js') as {
+  ChannelRequestBody: { TransportDump: number }
 }
 
 type Reports = (typeof SCHEMA.Reports)[number]
@@ -35,8 +36,9 @@ interface Control {
 
 /** mediasoup does not export this class. Its events are named by the id of their sender. */
 interface Channel extends Pick<EventEmitter, 'on' | 'off' | 'removeAllListeners'> {
+  /** Reading it clears the builder. */
   readonly bufferBuilder: Builder
-  request: (...args: [method: number, bodyType: number, body: number, handlerId: string]) => Promise<unknown>
+  request: (bodyType: number, body: number, handlerId: string) => Promise<unknown>
 }
 
 interface Notification {
@@ -58,8 +60,9 @@ export class ViewerLink {
   static async of(transport: Transport): Promise<ViewerLink | undefined> {
     const link = new ViewerLink(transport)
     try {
-      // Upstream's worker crashes on a method that it does not know, so this request uses one of its own.
-      await link.#channel.request(Method.TRANSPORT_DUMP, 0, 0, link.#id)
+      // Upstream's worker says that an address is unknown only if it knows the request, so this is one of its own.
+      const empty = writeControl(link.#channel.bufferBuilder, {})
+      await link.#channel.request(ChannelRequestBody.TransportDump, empty, link.#id)
       return link
     } catch (error) {
       if (error instanceof NotFoundError) return undefined
@@ -69,7 +72,7 @@ export class ViewerLink {
 
   /** Calls `handler` with each report that `setReports` asks for, until the returned function is called. */
   onReport(handler: (report: LinkReport) => void): () => void {
-    const listener = (_event: number, notification: Notification): void => handler(readReport(notification))
+    const listener = (notification: Notification): void => handler(readReport(notification))
     this.#channel.on(this.#id, listener)
     return () => void this.#channel.off(this.#id, listener)
   }
@@ -96,7 +99,7 @@ export class ViewerLink {
 
   async #send(control: Control): Promise<void> {
     const body = writeControl(this.#channel.bufferBuilder, control)
-    await this.#channel.request(VIEWERLINK_CONTROL, VIEWERLINK_CONTROL, body, this.#id)
+    await this.#channel.request(VIEWERLINK_CONTROL, body, this.#id)
   }
 }
 

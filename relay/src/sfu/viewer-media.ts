@@ -12,6 +12,7 @@ import type { RemoteDtls, RtpParameters, TransportDescription } from './media-ty
 import type { MediaWorkers } from './media-workers.ts'
 import type { LinkStats, PlayerMedia } from './player-media.ts'
 import { withoutTransportFeedback } from './router-codecs.ts'
+import { consumerCounters } from './stream-counters.ts'
 import { openTransport } from './transport.ts'
 import type { OpenTransport } from './transport.ts'
 import { VideoSwitch } from './video-switch.ts'
@@ -20,8 +21,6 @@ import { ViewerParity } from './viewer-parity.ts'
 
 /** Start of the bandwidth estimate over the stream's maximum: an estimate that starts below it would look like a thin link. */
 const ESTIMATE_HEADROOM = 1.2
-/** Receiver reports give loss in 256ths (RFC 3550, 6.4.1). */
-const FRACTION_LOST_SCALE = 256
 
 export interface ViewerMediaOptions {
   player: boolean
@@ -240,16 +239,15 @@ export class ViewerMedia implements PlayerMedia {
   async linkStats(): Promise<LinkStats | undefined> {
     const consumer = this.consumer('video')
     if (!this.connected || consumer === undefined || consumer.closed || consumer.paused) return undefined
-    const [[transport], stats] = await Promise.all([this.transport.getStats(), consumer.getStats()])
-    const sent = stats.find(({ type }) => type === 'outbound-rtp')
+    const [stats, sent] = await Promise.all([this.transport.getStats(), consumerCounters(consumer)])
     if (sent === undefined) return undefined
-    const estimate = transport?.availableOutgoingBitrate
+    const estimate = stats.find((stat) => stat.type === 'transport')?.availableOutgoingBitrate
     return {
       estimateKbps: estimate === undefined || estimate <= 0 ? undefined : estimate / 1_000,
-      rttMs: sent.roundTripTime,
-      recentLossFraction: sent.fractionLost / FRACTION_LOST_SCALE,
-      packetsSent: sent.packetCount,
-      bytesSent: sent.byteCount,
+      rttMs: sent.roundTripSeconds === undefined ? undefined : sent.roundTripSeconds * 1_000,
+      recentLossFraction: sent.recentLossFraction,
+      packetsSent: sent.packets,
+      bytesSent: sent.bytes,
       packetsLost: sent.packetsLost,
     }
   }

@@ -7,8 +7,18 @@ import { readFile } from 'node:fs/promises'
 import { NestriError } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 
-/** A worker cannot tell its version. But only mediasoup before 3.32 has this option, as in all of our 0.1.0 releases. */
-const OLDER_WORKERS_OPTION = 'libwebrtcFieldTrials'
+/** A worker cannot tell its version, so its messages do. A script that starts a worker has neither of them. */
+export const WORKER_TEXTS = {
+  ofEveryVersion: "you don't seem to be my real father!",
+  /** Since mediasoup 3.42. */
+  ofOurVersion: 'setting DTLS versions',
+} as const
+
+async function isOlderWorker(file: string): Promise<boolean> {
+  // If the file is missing or unreadable, its start reports that.
+  const bytes = await readFile(file).catch(() => Buffer.of())
+  return bytes.includes(WORKER_TEXTS.ofEveryVersion) && !bytes.includes(WORKER_TEXTS.ofOurVersion)
+}
 
 /**
  * Returns the worker to start: the named one, or else if that is too old the first of `own` that exists.
@@ -19,9 +29,7 @@ export async function chooseWorker(
   own: readonly string[],
   log: Pick<Logger, 'warn'>,
 ): Promise<string | undefined> {
-  // If the file is missing or unreadable, its start reports that.
-  if (named === undefined || !(await readFile(named).catch(() => undefined))?.includes(OLDER_WORKERS_OPTION))
-    return named
+  if (named === undefined || !(await isOlderWorker(named))) return named
   const problem = `MEDIASOUP_WORKER_BIN names ${named}, which is the worker of an older mediasoup`
   const other = own.find((file) => file !== named && existsSync(file))
   if (other === undefined) throw new NestriError('ERR_WORKER', { detail: problem })

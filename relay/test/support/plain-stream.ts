@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import { waitFor } from '@nestri/runtime'
 import { buildRtp, parseRtp, type RtpPacket } from '@nestri/testing'
 import { createWorker } from 'mediasoup'
-import type { Consumer, PlainTransport } from 'mediasoup/types'
+import type { Consumer, PlainTransport, Producer } from 'mediasoup/types'
 import { routerCodecs, viewerCapabilities } from '../../src/sfu/router-codecs.ts'
 
 const LOOPBACK = '127.0.0.1'
@@ -17,16 +17,25 @@ const KEY_FRAME = [0x90, 0, 0]
 
 export interface PlainStream extends AsyncDisposable {
   transport: PlainTransport
+  producer: Producer
   consumer: Consumer
   /** What came back in the media stream, and in its retransmission stream. */
   media: RtpPacket[]
   rtx: RtpPacket[]
+  /** The worker's RTCP packets, taken out of their compounds. */
+  rtcp: Buffer[]
   nextPacket: () => Buffer
   send: (packet: Buffer) => void
   /** Sends packets, and waits until they have come back. */
   forward: (count: number) => Promise<void>
   /** Sends transport-layer feedback about the stream (RFC 4585, 6.1). `body` is a multiple of 4 bytes. */
   sendFeedback: (format: number, body: Buffer) => void
+}
+
+function splitCompound(bytes: Buffer): Buffer[] {
+  if (bytes.length === 0) return []
+  const end = 4 * (bytes.readUInt16BE(2) + 1)
+  return [bytes.subarray(0, end), ...splitCompound(bytes.subarray(end))]
 }
 
 export async function openPlainStream(): Promise<PlainStream> {
@@ -36,19 +45,21 @@ export async function openPlainStream(): Promise<PlainStream> {
   await once(socket, 'listening')
   const transport = await router.createPlainTransport({ listenInfo: { protocol: 'udp', ip: LOOPBACK } })
   await transport.connect({ ip: LOOPBACK, port: socket.address().port })
-  const { id } = await transport.produce({
+  const producer = await transport.produce({
     kind: 'video',
     rtpParameters: { codecs: [CODEC], encodings: [{ ssrc: 1 }] },
   })
   const rtpCapabilities = viewerCapabilities(router.rtpCapabilities)
-  const consumer = await transport.consume({ producerId: id, rtpCapabilities })
+  const consumer = await transport.consume({ producerId: producer.id, rtpCapabilities })
   const { ssrc = 0, rtx } = consumer.rtpParameters.encodings?.[0] ?? {}
   let sequence = 0
   const stream: PlainStream = {
     transport,
+    producer,
     consumer,
     media: [],
     rtx: [],
+    rtcp: [],
     nextPacket: () => {
       const payload = Buffer.concat([Buffer.from(KEY_FRAME), Buffer.alloc(100, ++sequence)])
       return buildRtp({ ...CODEC, ssrc: 1, sequence, timestamp: 0, marker: true, extensions: [], payload })
@@ -73,8 +84,9 @@ export async function openPlainStream(): Promise<PlainStream> {
   }
   socket.on('message', (bytes) => {
     const packet = parseRtp(bytes)
-    if (packet?.ssrc === ssrc) stream.media.push(packet)
-    else if (packet !== undefined && packet.ssrc === rtx?.ssrc) stream.rtx.push(packet)
+    if (packet === undefined) stream.rtcp.push(...splitCompound(bytes))
+    else if (packet.ssrc === ssrc) stream.media.push(packet)
+    else if (packet.ssrc === rtx?.ssrc) stream.rtx.push(packet)
   })
   return stream
 }

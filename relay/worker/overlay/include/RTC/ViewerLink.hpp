@@ -5,10 +5,10 @@
 #define NESTRI_VIEWER_LINK_HPP
 
 #include "common.hpp"
-#include "Channel/ChannelSocket.hpp"
+#include "channel/ChannelSocket.hpp"
 #include "FBS/viewerLink.h"
 #include "RTC/Consumer.hpp"
-#include "RTC/RTCP/FeedbackRtpTransport.hpp"
+#include "RTC/RTCP/packet/TransportWideCcPacket.hpp"
 #include "handles/TimerHandleInterface.hpp"
 #include "link_meter.h"
 #include <memory>
@@ -28,7 +28,7 @@ namespace RTC
 		void SendMedia(Consumer* consumer, RTP::Packet* packet);
 		// False if the budget for retransmissions is used up.
 		bool Retransmit(Consumer* consumer, RTP::Packet* packet);
-		void ReceiveFeedback(const RTCP::FeedbackRtpTransportPacket* feedback);
+		void ReceiveFeedback(const RTCP::TransportWideCcPacket* feedback);
 		void HandleRequest(Channel::ChannelRequest* request) override;
 		void OnTimer(TimerHandleInterface* timer) override;
 

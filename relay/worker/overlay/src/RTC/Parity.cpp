@@ -4,6 +4,7 @@
 #define MS_CLASS "RTC::Parity"
 
 #include "RTC/Parity.hpp"
+#include "RTC/RTP/RtpTypes.hpp"
 #include "Utils.hpp"
 #include <algorithm>
 #include <array>
@@ -27,7 +28,7 @@ namespace RTC
 	static constexpr uint16_t FirstMaskBits{ 15 };
 	static constexpr uint16_t MaskBits{ 46 };
 	static constexpr size_t RowOverheadBytes{ RowRtpHeaderBytes + FecHeaderBytes - FixedHeaderBytes };
-	static constexpr uint8_t WideSeqId{ static_cast<uint8_t>(RtpHeaderExtensionUri::Type::TRANSPORT_WIDE_CC_01) };
+	static constexpr uint8_t WideSeqId{ static_cast<uint8_t>(RTP::Types::RtpHeaderExtensionUriType::TRANSPORT_WIDE_CC_01) };
 
 	static uint16_t seqOfBytes(const std::vector<uint8_t>& packet)
 	{

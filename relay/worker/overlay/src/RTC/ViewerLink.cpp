@@ -26,7 +26,8 @@ namespace RTC
 	static constexpr int64_t PaddingBurstUs{ 20'000 };
 	static constexpr int64_t PaddingDebtUs{ 500'000 };
 	static constexpr size_t PaddingPacketBytes{ 1'200 };
-	static constexpr auto RouterTransportCcId = static_cast<uint8_t>(RtpHeaderExtensionUri::Type::TRANSPORT_WIDE_CC_01);
+	static constexpr auto RouterTransportCcId = static_cast<uint8_t>(RTP::Types::RtpHeaderExtensionUriType::TRANSPORT_WIDE_CC_01);
+	static constexpr auto RouterMidId         = static_cast<uint8_t>(RTP::Types::RtpHeaderExtensionUriType::MID);
 
 	// Changes only the bytes: the packet still finds the extension under `knownId`.
 	static void WriteExtensionId(RTP::Packet* packet, uint8_t knownId, uint8_t id)
@@ -83,7 +84,7 @@ namespace RTC
 
 		if (control->consumerId())
 		{
-			auto* consumer = this->transport.AssertAndGetConsumerById(control->consumerId()->str(), request->methodCStr);
+			auto* consumer = this->transport.AssertAndGetConsumerById(control->consumerId()->str(), request->methodStr);
 
 			if (const auto percent = control->fecPercent())
 			{
@@ -109,7 +110,7 @@ namespace RTC
 		{
 			consumer->parity.Protect(
 			  packet,
-			  consumer->GetKind() == Media::Kind::VIDEO,
+			  consumer->GetKind() == RTP::Types::MediaKind::VIDEO,
 			  [this, consumer](RTP::Packet* redundant) { SendMetered(consumer, redundant, /*isMedia*/ false); });
 		}
 	}
@@ -128,18 +129,24 @@ namespace RTC
 		return true;
 	}
 
-	void ViewerLink::ReceiveFeedback(const RTCP::FeedbackRtpTransportPacket* feedback)
+	void ViewerLink::ReceiveFeedback(const RTCP::TransportWideCcPacket* feedback)
 	{
 		MS_TRACE();
 
+		// Without times of arrival it says nothing about a queue.
+		if (!feedback->HasDeltas())
+		{
+			return;
+		}
+
 		this->meter.beginFeedback(feedback->GetBaseSequenceNumber());
 
-		for (const auto& status : feedback->GetPacketStatuses())
+		int64_t arrivedUs = feedback->GetBaseTimeUs();
+
+		for (const auto& received : feedback->GetReceivedRtpPackets())
 		{
-			if (status.received)
-			{
-				this->meter.arrived(status.sequenceNumber, status.receivedAtUs);
-			}
+			arrivedUs += received.deltaTicks * RTCP::TransportWideCcPacket::DeltaTickUs;
+			this->meter.arrived(received.sequenceNumber, arrivedUs);
 		}
 
 		const int64_t nowUs = this->shared->GetTimeUs();
@@ -161,10 +168,7 @@ namespace RTC
 		builder.add_inFlightBytes(report->inFlightBytes);
 		builder.add_mediaBytes(report->mediaBytes);
 
-		auto body = builder.Finish();
-
-		notifier->Emit(
-		  this->id, FBS::Notification::Event::VIEWERLINK_REPORT, FBS::Notification::Body::ViewerLink_Report, body);
+		notifier->Emit(this->id, builder.Finish());
 	}
 
 	// Each report costs the relay as much CPU as dozens of packets, so spectators get sparse ones.
@@ -204,7 +208,7 @@ namespace RTC
 	{
 		MS_TRACE();
 
-		const uint8_t id = consumer->GetRtpHeaderExtensionIds().transportWideCc01;
+		const uint8_t id = consumer->GetRtpExtensionMapping().transportWideCc01;
 		uint8_t length{ 0 };
 		uint8_t* number = id == 0 ? nullptr : packet->GetExtensionValue(RouterTransportCcId, length);
 
@@ -266,17 +270,22 @@ namespace RTC
 		}
 
 		auto* consumer = this->transport.mapRtxSsrcConsumer.begin()->second;
-		auto* stream   = consumer->rtpStreams.front();
+		auto* stream   = consumer->rtpStreams.front().get();
+
+		if (!stream->HasRtx())
+		{
+			return;
+		}
 
 		// RTP padding ends at 255 bytes, so the bulk is padding between header extensions (RFC 8285, 4.1.2).
 		constexpr uint8_t VersionPaddingExtension{ 0xB0 };
 		constexpr uint16_t OneByteProfile{ 0xBEDE };
 		constexpr size_t HeaderBytes{ 16 };
 		constexpr uint8_t TailBytes{ 252 };
-		alignas(4) uint8_t bytes[PaddingPacketBytes]{ VersionPaddingExtension, stream->GetRtxPayloadType() };
+		alignas(4) uint8_t bytes[PaddingPacketBytes]{ VersionPaddingExtension, *stream->GetRtxPayloadType() };
 
 		Utils::Byte::Set4Bytes(bytes, 4, stream->GetMaxPacketTs());
-		Utils::Byte::Set4Bytes(bytes, 8, stream->GetRtxSsrc());
+		Utils::Byte::Set4Bytes(bytes, 8, *stream->GetRtxSsrc());
 		Utils::Byte::Set2Bytes(bytes, 12, OneByteProfile);
 		Utils::Byte::Set2Bytes(bytes, 14, (PaddingPacketBytes - HeaderBytes - TailBytes) / 4);
 		bytes[HeaderBytes]            = (RouterTransportCcId << 4) | 1;
@@ -287,7 +296,7 @@ namespace RTC
 		const size_t midBytes = consumer->GetRtpParameters().mid.copy(
 		  reinterpret_cast<char*>(&bytes[MidAt + 1]), Consts::MidRtpExtensionMaxLength);
 
-		bytes[MidAt] = midBytes == 0 ? 0 : (static_cast<uint8_t>(RtpHeaderExtensionUri::Type::MID) << 4) | (midBytes - 1);
+		bytes[MidAt] = midBytes == 0 ? 0 : (RouterMidId << 4) | (midBytes - 1);
 
 		const std::unique_ptr<RTP::Packet> packet{ RTP::Packet::Parse(bytes, PaddingPacketBytes) };
 
@@ -314,7 +323,7 @@ namespace RTC
 
 		auto* producer = found->second;
 
-		if (!consumer->IsPaused() || consumer->GetType() != RtpParameters::Type::SIMPLE)
+		if (!consumer->IsPaused() || consumer->GetType() != RTP::Types::RtpParametersType::SIMPLE)
 		{
 			MS_THROW_TYPE_ERROR("only a paused Consumer without layers can be moved");
 		}

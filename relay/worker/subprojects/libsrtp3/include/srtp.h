@@ -95,6 +95,16 @@ inline srtp_err_status_t srtp_stream_remove(srtp_t session, uint32_t ssrc)
 	return srtp_remove_stream(session, ssrc);
 }
 
+inline srtp_err_status_t srtp_get_protect_trailer_length(srtp_t session, size_t /*mkiIndex*/, size_t* length)
+{
+	uint32_t bytes{ 0 };
+	const auto status = ::srtp_get_protect_trailer_length(session, /*use_mki*/ 0, /*mki_index*/ 0, &bytes);
+
+	*length = bytes;
+
+	return status;
+}
+
 namespace srtp3
 {
 	// Runs a version 2 in-place transform from `in` into `out`. `growth` is the most that it may append.

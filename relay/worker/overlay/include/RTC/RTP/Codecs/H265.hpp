@@ -35,10 +35,10 @@ namespace RTC::RTP::Codecs::H265
 	// Without layers, H.264's descriptor says all there is to say.
 	inline void ProcessRtpPacket(RTP::Packet* packet)
 	{
-		auto* descriptor = new H264::PayloadDescriptor();
+		auto descriptor = std::make_unique<H264::PayloadDescriptor>();
 
 		descriptor->isKeyFrame = IsKeyFrame(packet->GetPayload(), packet->GetPayloadLength());
-		packet->SetPayloadDescriptorHandler(new H264::PayloadDescriptorHandler(descriptor));
+		packet->SetPayloadDescriptorHandler(std::make_unique<H264::PayloadDescriptorHandler>(std::move(descriptor)));
 	}
 } // namespace RTC::RTP::Codecs::H265
 
