@@ -30,7 +30,7 @@ export function runInCommit(commit, work, args) {
     })
   }
   // A release gets the distribution's compiler. Its worker would not start in its image with a newer libstdc++.
-  const PATH = `/usr/bin:${process.env.PATH}`
+  const PATH = `/usr/bin:${process.env['PATH']}`
   const env = {
     ...process.env,
     PATH,

@@ -142,7 +142,7 @@ async function trace(producer: Producer, router: Router): Promise<Received> {
       received.senderReports += 1
       return
     }
-    const packet = info['rtpPacket'] as Received['packets'][number]
+    const packet = info?.['rtpPacket'] as Received['packets'][number]
     received.packets.push(packet)
     received.frames.add(packet.timestamp)
     if (type === 'keyframe') received.keyFrames.add(packet.timestamp)
