@@ -10,6 +10,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type HomeJob, SAVES_LIMITS } from '@nestri/protocol/library'
 import * as fc from 'fast-check'
 import * as current from '../src/index.ts'
+import { linkReleasedTar } from './released-tar.ts'
 import { NEVER, TestHome } from './test-home.ts'
 
 // The released engine has no other way to change them.
@@ -175,5 +176,6 @@ test('the same holds with copies and archives that eb24aa4d makes', async (t) =>
   using folder = fs.mkdtempDisposableSync(join(root, 'build/homes-'))
   const script = 'git -c safe.directory="$PWD" archive eb24aa4d:packages/homes | tar -xC "$0"'
   if (spawnSync('sh', ['-c', script, folder.path], { cwd: root }).status !== 0) return t.skip('needs the git history')
+  linkReleasedTar(folder.path)
   t.diagnostic(await check((await import(`${folder.path}/src/index.ts`)) as typeof current))
 })

@@ -8,6 +8,7 @@ import { appendFileSync, cpSync, mkdirSync, mkdtempDisposableSync, rmSync, symli
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { baseEnv, ROOT } from '@nestri/e2e'
+import { linkReleasedTar } from '@nestri/homes/released-tar'
 import { readOptions, wants } from './options.ts'
 import { valueRow } from './report.ts'
 import type { Row } from './report.ts'
@@ -99,6 +100,7 @@ await runBench('backup', options, async () => {
     maxBuffer: Infinity,
   })
   execFileSync('tar', ['-xC', released.path], { input })
+  linkReleasedTar(released.path)
   cpSync(join(ROOT, VOLUMES), join(released.path, VOLUMES))
   mkdirSync(join(released.path, 'node_modules/@nestri'), { recursive: true })
   symlinkSync('../../packages/homes', join(released.path, 'node_modules/@nestri/homes'))

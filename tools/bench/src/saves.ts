@@ -11,6 +11,7 @@ import { join } from 'node:path'
 import { ROOT } from '@nestri/e2e'
 import { checkUpload } from '@nestri/homes'
 import type { HomePlaces } from '@nestri/homes'
+import { linkReleasedTar } from '@nestri/homes/released-tar'
 import { readOptions } from './options.ts'
 import { valueRow } from './report.ts'
 import { runBench } from './support/run-bench.ts'
@@ -59,6 +60,7 @@ await runBench('saves', options, async () => {
   using released = mkdtempDisposableSync(join(ROOT, 'build/homes-'))
   const input = execFileSync('git', ['archive', `${BASELINE.commit}:packages/homes`], { cwd: ROOT })
   execFileSync('tar', ['-xC', released.path], { input })
+  linkReleasedTar(released.path)
   const home = join(root.path, 'home')
   for (let folder = 0; folder < FOLDERS; folder++) fill(home, folder)
   const rows = ['first', 'changed', 'unchanged'].flatMap((name) => {
