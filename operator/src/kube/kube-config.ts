@@ -3,8 +3,9 @@
 // read here, because loading @kubernetes/client-node costs 0.3 s and 85 MB; only a kubeconfig file needs it.
 
 import { readFile } from 'node:fs/promises'
-import { isIPv6 } from 'node:net'
+import { isIP, isIPv6 } from 'node:net'
 import { delimiter, join } from 'node:path'
+import { checkServerIdentity } from 'node:tls'
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 
 /** TLS settings of a connection, PEM texts. */
@@ -13,6 +14,7 @@ export interface TlsSettings {
   cert?: string
   key?: string
   servername?: string
+  checkServerIdentity?: typeof checkServerIdentity
   rejectUnauthorized?: boolean
 }
 
@@ -127,12 +129,18 @@ interface HttpsOptions {
   rejectUnauthorized?: boolean
 }
 
+/** A kubeconfig's `tls-server-name` may be an IP address, which Node refuses to send as the server's name. */
+function expecting(name: string): TlsSettings {
+  if (isIP(name) === 0) return { servername: name }
+  return { checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate) }
+}
+
 function tlsOf({ ca, cert, key, servername, rejectUnauthorized }: HttpsOptions): TlsSettings {
   return {
     ...(ca === undefined ? {} : { ca: ca.toString() }),
     ...(cert === undefined ? {} : { cert: cert.toString() }),
     ...(key === undefined ? {} : { key: key.toString() }),
-    ...(servername === undefined ? {} : { servername }),
+    ...(servername === undefined ? {} : expecting(servername)),
     ...(rejectUnauthorized === undefined ? {} : { rejectUnauthorized }),
   }
 }

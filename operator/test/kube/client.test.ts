@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { startApiServer } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
 import { createLogger, waitFor } from '@nestri/runtime'
+import { parse, stringify } from 'yaml'
 import type { Applied } from '../../src/kube/contract.ts'
 import { isAlreadyExists, isConflict } from '../../src/kube/errors.ts'
 import { createEventRecorder } from '../../src/kube/events.ts'
 import { Expectations } from '../../src/kube/expectations.ts'
+import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
 import type { Kube } from '../../src/kube/kube.ts'
 import { resources } from '../../src/kube/objects.ts'
 import type { Pod, ResourceType } from '../../src/kube/objects.ts'
 import { appliedDifference, withAppliedHash } from '../../src/kube/server-side-apply.ts'
+import { createTransport } from '../../src/kube/transport.ts'
 import { connect, running } from './support.ts'
 
 const NAMESPACE = 'default'
@@ -247,4 +253,26 @@ test('a write is expected until the cache shows it', async () => {
   expectations.deleted(written)
   await settles()
   assert.equal(informer.get(key), undefined)
+})
+
+test("an IP address as a kubeconfig's tls-server-name is what the certificate must name", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-kubeconfig-'))
+  const listPods = async (name: string) => {
+    const config = parse(await readFile(await server.kubeconfigFile(), 'utf8'))
+    config.clusters[0].cluster['tls-server-name'] = name
+    const file = join(folder.path, name)
+    await writeFile(file, stringify(config))
+    // The transport alone, because the client would repeat the refused request for minutes.
+    const access = await fromKubeConfigFiles([file])
+    await using transport = createTransport({ access, metrics: kube.metrics, userAgent: 'nestri-operator/test' })
+    await transport.request({
+      method: 'GET',
+      path: '/api/v1/pods',
+      verb: 'list',
+      timeoutMs: 10_000,
+      maxBytes: 1024 ** 2,
+    })
+  }
+  await listPods('127.0.0.1')
+  await assert.rejects(listPods('127.0.0.9'), /127\.0\.0\.9 is not in the cert/)
 })
