@@ -4,7 +4,7 @@
 
 import { spawnSync } from 'node:child_process'
 import { setupOrExit } from './setup.mjs'
-import { become, forgetSetupVariables, requireNode24 } from './setup/become.mjs'
+import { become, forgetSetupVariables, requirePinnedNode } from './setup/become.mjs'
 import { moonlightNeeds, reportNeeds } from './setup/needs.mjs'
 import { compileCache, pinnedNode, ownProgram } from './setup/paths.mjs'
 import { answer, goalOf } from './start/answer.mjs'
@@ -55,7 +55,7 @@ if (answered.text !== undefined) {
   const goal = goalOf(args, process.env)
   await (answered.onlyChecks ? setupOrExit('node') : setupOrExit(goal, { before: refuseWrongRoom() }))
   if (answered.onlyChecks) reportNeeds(goal === 'moonlight' ? moonlightNeeds : [])
-  requireNode24()
+  requirePinnedNode()
   forgetSetupVariables()
   process.env.NODE_COMPILE_CACHE ??= compileCache
   become([...launcher, ...args], npm)

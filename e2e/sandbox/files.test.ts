@@ -89,7 +89,7 @@ test('a library that the game has planted is not loaded outside its namespaces',
   const source = `#include <stdio.h>\n#include <unistd.h>\n__attribute__((constructor)) void report(void) {
     FILE* log = fopen("/tmp/loaded", "a"); fputs(access("/run/nestri-runner/tmp", F_OK) ? "inside\\n" : "outside\\n", log); fclose(log); }`
   const planted = user.put('.local/share/nestri/homes/room.a/.local/share/gstreamer-1.0/plugins/libgstx.so', '')
-  execFileSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', planted, '-'], { input: source })
+  execFileSync('/usr/bin/cc', ['-shared', '-fPIC', '-x', 'c', '-o', planted, '-'], { input: source })
   // The first run replaces the gamepads' library and dies, so that the runner starts the game again.
   const line = `[ -e /tmp/again ] || { touch /tmp/again; LD_PRELOAD= find $NESTRI_PADS -name libnestri-pads.so -exec cp --remove-destination ${planted} {} ';'
     kill -9 0; }; until [ -e ~/live ]; do sleep 0.1; done; sort -u /tmp/loaded`

@@ -15,7 +15,7 @@ export function forgetSetupVariables() {
 }
 
 /** Ends with a sentence where the set-up was skipped before it ever ran: an `execve` that fails aborts the process. */
-export function requireNode24() {
+export function requirePinnedNode() {
   if (existsSync(pinnedNode)) return
   process.stderr.write(`${pinnedNode} is missing: run this once without NESTRI_SKIP_SETUP\n`)
   process.exit(1)
@@ -64,6 +64,6 @@ function tiedTo(parent, command) {
  * @param {string[]} [nodeArgs] what Node itself is told
  */
 export function becomeProgram(program, args, nodeArgs = []) {
-  requireNode24()
+  requirePinnedNode()
   become([pinnedNode, ...nodeArgs, ...ownProgram(program), ...args])
 }

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, isAbsolute, join, normalize } from 'node:path'
 import {
   isForBuilding,
   gatewayPackages,
@@ -89,6 +89,20 @@ async function webrtcHeaders(how) {
 }
 
 /**
+ * Options that link libstdc++ statically if the compiler has a copy of its own. Node loads the system's before any addon,
+ * and that one lacks the symbols of a newer GCC.
+ * @param {NodeJS.ProcessEnv} env
+ * @returns {string[]}
+ */
+export function runtimeOptions(env) {
+  const { stdout } = spawnSync('sh', ['-c', '${CXX:-c++} -print-file-name=libstdc++.a'], { encoding: 'utf8', env })
+  const archive = normalize(stdout.trim())
+  // Without that file, the compiler prints only its name.
+  if (!isAbsolute(archive) || /^(\/usr)?\/lib(64)?\//.test(archive)) return []
+  return ['-Dcpp_link_args=-static-libstdc++ -Wl,--exclude-libs,libstdc++.a']
+}
+
+/**
  * Removes what meson has cached. If only packages have changed, the object files stay: the first `npm test` after
  * `npm start` installs packages, and would otherwise compile the addon again.
  * @returns {Promise<Record<string, string>>} variables that keep the compile commands as they were
@@ -116,6 +130,7 @@ async function forgetConfiguration(build, now) {
 export async function prepareBuild({ source, build, targets, now, options = [] }, how = {}) {
   if ((await isConfigured(build, now)) && workFor(build, targets) !== 'unknown') return
   const env = { ...(await forgetConfiguration(build, now)), ...(how.env ?? plainEnvironment()) }
-  await run('meson', ['setup', build, source, ...(await webrtcHeaders(how)), ...options], { ...how, env })
+  const settings = [...(await webrtcHeaders(how)), ...runtimeOptions(env), ...options]
+  await run('meson', ['setup', build, source, ...settings], { ...how, env })
   await writeFile(join(build, STAMP), now)
 }

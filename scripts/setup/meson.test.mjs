@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
 import { plainEnvironment, run } from './command.mjs'
-import { prepareBuild, surroundings, workFor } from './meson.mjs'
+import { prepareBuild, runtimeOptions, surroundings, workFor } from './meson.mjs'
 import { hasProgram } from './system.mjs'
 
 const skip = !['cc', 'meson', 'ninja', 'pkg-config'].every(hasProgram) && 'needs cc, meson, ninja and pkg-config'
@@ -75,4 +75,16 @@ test('what a build finds on the machine is told by the packages that it lacks', 
   assert.equal(source, '/some/clone')
   assert.match(release, /^\w+$/)
   assert.ok(Array.isArray(missing))
+})
+
+test("libstdc++ is linked statically only with a compiler that is not the distribution's", () => {
+  const optionsWith = (printed) => runtimeOptions(plainEnvironment({ CXX: `printf %s%.0s ${printed}` }))
+  for (const archive of ['/opt/gcc/bin/../lib/libstdc++.a', '/usr/local/lib64/libstdc++.a'])
+    assert.match(optionsWith(archive).join(), /-static-libstdc\+\+/)
+  for (const archive of [
+    '/usr/lib/gcc/x86_64-linux-gnu/12/libstdc++.a',
+    '/usr/bin/../lib64/libstdc++.a',
+    'libstdc++.a',
+  ])
+    assert.deepEqual(optionsWith(archive), [])
 })

@@ -39,7 +39,7 @@ const KUBERNETES_WITHIN_MS = 45 * 60_000
 
 /** What each goal wants, by the names of steps. */
 export const stepsOf = {
-  /** The npm packages and Node 26, for whoever only asks something: nothing is installed on the system. */
+  /** The npm packages and Node 26, for whoever only asks something: the system gets at most Node's libatomic. */
   node: ['npm', 'node'],
   start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'bundles', 'programs'],
   /** `npm start` with `--moonlight`. */

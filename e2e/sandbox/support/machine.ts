@@ -29,7 +29,7 @@ export function enterTestMachine(url: string): string | false {
     [ -e "$1/package.json" ] || { mkdir -p "$1"; mount --rbind ${CLONE} "$1"; }
     mknod -m 666 /dev/net/tun c 10 200
     cp "$2" /srv/mediasoup-worker
-    cc -o /srv/old-kernel e2e/sandbox/support/old-kernel.c`
+    /usr/bin/cc -o /srv/old-kernel e2e/sandbox/support/old-kernel.c`
   execFileSync('sh', ['-ec', script, 'sh', ROOT, worker], { cwd: ROOT })
   return false
 }

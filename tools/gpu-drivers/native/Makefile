@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # Builds the test drivers into build/. ../src/build.ts runs it.
-CXX := $(if $(shell command -v ccache),ccache) c++
+# They are loaded in Debian's images, so they need the distribution's compiler and its libstdc++.
+CXX := $(if $(shell command -v ccache),ccache) /usr/bin/c++
 CXXFLAGS := -std=c++23 -O2 -fPIC -Wall $(shell pkg-config --cflags gobject-2.0)
 LINK = mkdir -p $(@D) && rm -f $@ && $(CXX) -shared -Wl,-z,nodelete,--no-as-needed -o $@ $^
-system = $(abspath $(shell c++ -print-file-name=$(1)))
+system = $(abspath $(shell /usr/bin/c++ -print-file-name=$(1)))
 NODES := build/va/libgudev-1.0.so.0 build/va/libdrm.so.2
 EGL := build/egl/libEGL.so.1 build/egl/libgbm.so.1
 
