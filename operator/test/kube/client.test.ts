@@ -258,7 +258,9 @@ test('a write is expected until the cache shows it', async () => {
 test("an IP address as a kubeconfig's tls-server-name is what the certificate must name", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-kubeconfig-'))
   const listPods = async (name: string) => {
-    const config = parse(await readFile(await server.kubeconfigFile(), 'utf8'))
+    const config = parse(await readFile(await server.kubeconfigFile(), 'utf8')) as {
+      clusters: [{ cluster: Record<string, string> }]
+    }
     config.clusters[0].cluster['tls-server-name'] = name
     const file = join(folder.path, name)
     await writeFile(file, stringify(config))
