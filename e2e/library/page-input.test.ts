@@ -77,6 +77,9 @@ describe('input on the page', () => {
       await until('the question', async () => (await colour()) === 'blue')
       await (name === 'tv2023' ? inGameMenu(page) : press('Menu'))
       await press('Controls', 'Type or paste text', 'Ctrl')
+      // The field keeps the focus when the game loses the input and takes it back.
+      for (const event of ['blur', 'gamepaddisconnected'])
+        await page.evaluate((type) => dispatchEvent(new Event(type)), event)
       // Ctrl+U erases the offered name, and the program binds F2 to a space.
       await page.keyboard.insertText('u')
       await page.keyboard.insertText('AdaLoxx')

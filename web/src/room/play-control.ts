@@ -261,7 +261,7 @@ export class PlayControl {
     // A finger can still point in the game meanwhile.
     if (!this.isTouchDevice) this.releaseInput()
     this.text.open()
-    this.#options.onChange()
+    this.update()
   }
 
   toggleMouseMode(): void {
@@ -309,7 +309,7 @@ export class PlayControl {
   #engage(): void {
     this.#requestedUntilMs = 0
     this.#hasPlayed = true
-    this.#capture.engage()
+    this.#capture.engage({ isTyping: this.text.isOpen })
     if (this.mouseMode === 'captured') void this.#lock()
     else if (!this.isTouchDevice) this.#explain('F10 or the handle at the top opens the menu.')
   }

@@ -96,12 +96,12 @@ export class InputCapture {
     return this.#engaged
   }
 
-  /** From now on input goes to the room. */
-  engage(): void {
+  /** From now on input goes to the room. With `isTyping`, the focus stays, or a phone would hide its keyboard. */
+  engage({ isTyping }: { isTyping: boolean }): void {
     // The room may remember an earlier load of this page, whose numbers were higher.
     if (!this.#engaged) this.#options.sender.releaseAll({ always: true })
     this.#engaged = true
-    this.#takeFocus()
+    if (!isTyping) this.#takeFocus()
   }
 
   /** No more input; everything that is held is released. */
