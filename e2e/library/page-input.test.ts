@@ -80,6 +80,7 @@ describe('input on the page', () => {
       // The field keeps the focus when the game loses the input and takes it back.
       for (const event of ['blur', 'gamepaddisconnected'])
         await page.evaluate((type) => dispatchEvent(new Event(type)), event)
+      assert.equal(await page.evaluate(() => document.activeElement?.ariaLabel), 'Text for the game')
       // Ctrl+U erases the offered name, and the program binds F2 to a space.
       await page.keyboard.insertText('u')
       await page.keyboard.insertText('AdaLoxx')

@@ -105,6 +105,8 @@ export async function typesWhole(phone: Page, lines: string[], reports: () => Pr
     const count = (await typed()).length
     await inGameMenu(phone, 'Controls', 'Type or paste text')
     await phone.getByRole('textbox', { name: 'Text for the game' }).fill(line)
+    // With a gamepad, the game gets no input for a moment after the menu.
+    await until('the input', async () => await phone.evaluate<boolean>('nestri.engaged'))
     await phone.keyboard.press('Enter')
     await until('the typed line', async () => (await typed()).length > count)
     assert.deepEqual((await typed()).slice(count), [line])
