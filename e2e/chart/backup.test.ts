@@ -234,6 +234,31 @@ test('beside an injected container, a backup names the eviction or the end of it
   await kubectl('delete', 'pvc/dee-home')
 })
 
+test("a backup waits for the deleted pod of a restore to stop, and does not take it for the home's player", async () => {
+  const { spec: restricted } = await template()
+  const volumes = [...restricted.volumes, { name: 'home', persistentVolumeClaim: { claimName: 'eve-home' } }]
+  const spec = { ...restricted, nodeName: 'other', volumes }
+  const stopping = object('Pod', 'stopping', spec, { labels: { 'app.kubernetes.io/name': 'nestri-restore' } })
+  await create(stopping, ...localClaim('eve-home', 'other', 'Retain', OURS))
+  // No kubelet confirms the deletion, so the pod stays until it is forced out.
+  await kubectl('delete', 'pod/stopping', '--wait=false')
+  const lookups = async () =>
+    (await api.auditEvents()).filter(({ requestURI }) => decodeURIComponent(requestURI).includes('!=nestri-backup'))
+      .length
+  const before = await lookups()
+  const run = nestri('backup', 'unread.tar.gz')
+  await waitFor(async () => (await lookups()) > before, { what: 'the lookup', deadlineMs: 60_000, everyMs: 200 })
+  await kubectl('delete', 'pod/stopping', '--force')
+  const podName = async () => (await kubectl('get', 'pods', '-o', 'jsonpath={.items[*].metadata.name}')) || false
+  const pod = await waitFor(podName, { what: 'the pod', deadlineMs: 60_000, everyMs: 200 })
+  // A backup of a home in use sends its pod to the player's node.
+  const nodeName = await kubectl('get', 'pod', pod, '-o', 'jsonpath={.spec.nodeName}')
+  await kubectl('delete', 'pod', pod, '--force')
+  await ends(run, 2, /eve-home is NOT in the backup: its pod has ended early/)
+  await kubectl('delete', 'pvc/eve-home')
+  assert.equal(nodeName, '')
+})
+
 test('the operator deletes the pods of backups that only an injected container keeps, and the backup counts', async () => {
   const { spec } = await template()
   const pods = [

@@ -27,8 +27,8 @@ import type { Shell } from './volume-files.ts'
 /** Enough for a cloud to make a disk, and for a node to pull the image. */
 const START_WITHIN_MS = 5 * 60_000
 const EXPLAIN_EVERY_MS = 10_000
-/** A deleted pod counts towards a quota until its node has stopped it. */
-const QUOTA_WITHIN_MS = 20_000
+/** A deleted pod keeps its volume, and counts towards a quota, until its node has stopped it. */
+const STOP_WITHIN_MS = 20_000
 const POLL_MS = 300
 const HEARTBEATS_PER_PERIOD = 4
 const REVIEWS = resourceType<KubeObject & { status: { allowed: boolean } }>(
@@ -115,13 +115,15 @@ export class VolumePods {
     return renderVolumePod(this.#context, claim, nodeName)
   }
 
-  /** The other pods that have the claim, or are about to. */
+  /** The other pods that have the claim, or are about to. It waits for the pod of a command that has just ended to stop. */
   async usersOf({ metadata: { name } }: PersistentVolumeClaim): Promise<Pod[]> {
     const { kube, namespace, signal } = this.#connection
     const labelSelector = `${NAME_LABEL}!=${this.#context.job}`
-    return (await kube.client.list(resources.pods, { namespace, labelSelector, signal })).filter(
-      (pod) => !isTerminal(pod) && mounts(pod, name),
-    )
+    for (const startMs = performance.now(); ; await pause(POLL_MS, signal)) {
+      const pods = await kube.client.list(resources.pods, { namespace, labelSelector, signal })
+      const users = pods.filter((pod) => !isTerminal(pod) && mounts(pod, name))
+      if (!users.some(isDeletedVolumePod) || performance.now() - startMs > STOP_WITHIN_MS) return users
+    }
   }
 
   /** @throws with the cause if the pod does not start */
@@ -171,7 +173,7 @@ export class VolumePods {
         return await kube.client.create(resources.pods, pod, signal)
       } catch (error) {
         const isOverQuota = isApiError(error, 'Forbidden') && error.message.includes('exceeded quota')
-        if (!isOverQuota || performance.now() - startMs > QUOTA_WITHIN_MS) throw error
+        if (!isOverQuota || performance.now() - startMs > STOP_WITHIN_MS) throw error
       }
     }
   }
@@ -212,6 +214,10 @@ export class VolumePods {
 
 function hasEnded(pod: Pod): boolean {
   return outcomeOf(pod, VOLUME_CONTAINER) !== undefined
+}
+
+function isDeletedVolumePod({ metadata: { labels, deletionTimestamp } }: Pod): boolean {
+  return deletionTimestamp !== undefined && /^nestri-(backup|restore)$/.test(labels?.[NAME_LABEL] ?? '')
 }
 
 function whyEnded(pod: Pod | undefined): string {
