@@ -236,7 +236,7 @@ test('beside an injected container, a backup names the eviction or the end of it
 
 test("a backup waits for the deleted pod of a restore to stop, and does not take it for the home's player", async () => {
   const { spec: restricted } = await template()
-  const volumes = [...restricted.volumes, { name: 'home', persistentVolumeClaim: { claimName: 'eve-home' } }]
+  const volumes = [...(restricted.volumes ?? []), { name: 'home', persistentVolumeClaim: { claimName: 'eve-home' } }]
   const spec = { ...restricted, nodeName: 'other', volumes }
   const stopping = object('Pod', 'stopping', spec, { labels: { 'app.kubernetes.io/name': 'nestri-restore' } })
   await create(stopping, ...localClaim('eve-home', 'other', 'Retain', OURS))
