@@ -44,6 +44,7 @@ const create = async (...items: object[]) =>
     input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
   })
 const nestri = (...args: string[]) => startCommand([...NESTRI, ...args, '-n', NAMESPACE], env)
+const podName = async () => (await kubectl('get', 'pods', '-o', 'jsonpath={.items[*].metadata.name}')) || false
 const folder = join(api.folder, 'claim')
 const files = (): string[] =>
   readdirSync(folder)
@@ -220,7 +221,6 @@ test('beside an injected container, a backup names the eviction or the end of it
   const status = { conditions: [{ type: 'Ready', status: 'True' }] }
   await create({ ...node, status }, ...localClaim('dee-home', 'other', 'Retain', OURS))
   const evicted = { type: 'DisruptionTarget', status: 'True', reason: 'NotInventedYet', message: 'the node is needed' }
-  const podName = async () => (await kubectl('get', 'pods', '-o', 'jsonpath={.items[*].metadata.name}')) || false
   for (const [state, conditions, cause] of [
     [{ waiting: {} }, [evicted], 'was evicted. the node is needed'],
     [{ terminated: { exitCode: 1 } }, [], 'has ended early'],
@@ -249,7 +249,6 @@ test("a backup waits for the deleted pod of a restore to stop, and does not take
   const run = nestri('backup', 'unread.tar.gz')
   await waitFor(async () => (await lookups()) > before, { what: 'the lookup', deadlineMs: 60_000, everyMs: 200 })
   await kubectl('delete', 'pod/stopping', '--force')
-  const podName = async () => (await kubectl('get', 'pods', '-o', 'jsonpath={.items[*].metadata.name}')) || false
   const pod = await waitFor(podName, { what: 'the pod', deadlineMs: 60_000, everyMs: 200 })
   // A backup of a home in use sends its pod to the player's node.
   const nodeName = await kubectl('get', 'pod', pod, '-o', 'jsonpath={.spec.nodeName}')
