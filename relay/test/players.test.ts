@@ -33,7 +33,7 @@ async function join({ url }: RelayProcess, room: string, claims: PassTraits & { 
 async function reaches(publisher: Publisher, viewer: TestViewer): Promise<void> {
   const before = publisher.inputs.length
   const arrives = async () => await viewer.input('input', Uint8Array.of(1)).then(() => publisher.inputs.length > before)
-  await waitFor(arrives, { what: 'input', deadlineMs: 10_000, everyMs: 100 })
+  await waitFor(arrives, { what: `input number ${before + 1}`, deadlineMs: 10_000, everyMs: 100 })
 }
 
 for (const [room, relay] of Object.entries({ origin, edge })) {
@@ -55,6 +55,19 @@ for (const [room, relay] of Object.entries({ origin, edge })) {
     await reaches(publisher, phone)
   })
 }
+
+test('input that reaches the runner before its stream is named does not end the input of that player', async () => {
+  using publisher = await publish('early')
+  publisher.socket.pause()
+  using phone = await join(edge, 'early', { viewer: 'phone', inputOnly: true })
+  for (let sent = 0; sent < 10; sent++) {
+    await phone.input('input', Uint8Array.of(1))
+    await pause(30)
+  }
+  assert.deepEqual(publisher.inputs, [])
+  publisher.socket.resume()
+  await reaches(publisher, phone)
+})
 
 test('input from a second device at an edge goes on when the first one is disconnected', async () => {
   using publisher = await publish('devices')

@@ -5,7 +5,8 @@
 import { encodeEcho, encodeInput } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { TestViewer } from '@nestri/testing/viewer'
-import type { Publisher, ReceivedInput } from './publisher.ts'
+import type { ReceivedInput } from './input-streams.ts'
+import type { Publisher } from './publisher.ts'
 
 const ARRIVES_MS = 10_000
 const RETRY_MS = 100

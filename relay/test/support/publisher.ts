@@ -18,6 +18,8 @@ import '@nestri/testing/end-process'
 import { Audio, PeerConnection, Video } from 'node-datachannel'
 import type { DataChannel, Track } from 'node-datachannel'
 import { WebSocket } from 'ws'
+import { InputStreams } from './input-streams.ts'
+import type { ReceivedInput } from './input-streams.ts'
 
 const SSRC = 0x1234_5678
 const AUDIO_SSRC = 0x2345_6789
@@ -59,13 +61,6 @@ export interface PublisherOptions {
   abandoned?: string
   /** With these it follows `format`, in VP8, H.264 and H.265. */
   formats?: readonly FormatChoice[]
-}
-
-export interface ReceivedInput {
-  streamId: number
-  viewer: string
-  channel: string
-  bytes: Uint8Array
 }
 
 export interface Publisher extends Disposable {
@@ -119,7 +114,7 @@ class TestPublisher implements Publisher {
   #video: Track | undefined
   #audio: Track | undefined
   #echo: DataChannel | undefined
-  readonly #channels = new Map<number, DataChannel>()
+  #inputStreams: InputStreams | undefined
   readonly #heartbeat: NodeJS.Timeout
   #media: NodeJS.Timeout | undefined
   #negotiation = 0
@@ -183,6 +178,7 @@ class TestPublisher implements Publisher {
       unordered: true,
       maxRetransmits: 0,
     })
+    this.#inputStreams = new InputStreams(peer, this.inputs)
     const negotiation = ++this.#negotiation
     peer.onLocalDescription((sdp) => this.send({ type: 'offer', negotiation, sdp }))
     peer.onStateChange((state) => {
@@ -233,11 +229,8 @@ class TestPublisher implements Publisher {
     if (message.type === 'answer' && message.negotiation === this.#negotiation)
       this.#peer?.setRemoteDescription(message.sdp, 'answer')
     if (message.type === 'target-bitrate' && this.#options.follow !== false) this.bitrateKbps = message.bitrateKbps
-    if (message.type === 'input-stream') this.#openChannel(message)
-    if (message.type === 'input-stream-closed') {
-      this.#channels.get(message.streamId)?.close()
-      this.#channels.delete(message.streamId)
-    }
+    if (message.type === 'input-stream') this.#inputStreams?.add(message)
+    if (message.type === 'input-stream-closed') this.#inputStreams?.remove(message.streamId)
   }
 
   #changeTo(format: VideoFormat): void {
@@ -250,15 +243,6 @@ class TestPublisher implements Publisher {
     if (this.#peer !== undefined) this.#replaced.push(this.#peer)
     this.#peer = undefined
     this.offer()
-  }
-
-  #openChannel({ viewer, channel, streamId }: Extract<RelayToRunner, { type: 'input-stream' }>): void {
-    const opened = this.#peer?.createDataChannel(channel, { negotiated: true, id: streamId })
-    opened?.onMessage((data) => {
-      const bytes = typeof data === 'string' ? Buffer.from(data) : new Uint8Array(data)
-      this.inputs.push({ streamId, viewer, channel, bytes })
-    })
-    if (opened !== undefined) this.#channels.set(streamId, opened)
   }
 
   #startMedia(): void {
@@ -317,7 +301,7 @@ class TestPublisher implements Publisher {
 
   #closePeer(): void {
     clearInterval(this.#media)
-    this.#channels.clear()
+    this.#inputStreams = undefined
     this.#peer?.close()
     this.#peer = undefined
   }
