@@ -36,6 +36,15 @@ export function isKeptBySidecar(pod: Pod, ours: readonly string[]): boolean {
   return isAnyLeft && !isTerminal(pod) && ours.every((name) => outcomeOf(pod, name) !== undefined)
 }
 
+/** Whether a backup or restore reaches a volume through this pod. */
+export function isVolumePod(pod: Pod): boolean {
+  return containerOf(pod) === VOLUME_CONTAINER
+}
+
+function containerOf({ metadata }: Pod): string {
+  return CONTAINERS[metadata.labels?.[NAME_LABEL] ?? ''] ?? ''
+}
+
 /** Makes the controller; it works once it is run. A pod that ends by itself stays, with its log. */
 export function createSidecarController(options: SidecarOptions): Controller {
   const { client, informers } = options
@@ -46,9 +55,8 @@ export function createSidecarController(options: SidecarOptions): Controller {
     reconcile: async (key, { signal }) => {
       const pod = informers.backupPods.get(key)
       if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return undefined
-      const { labels, uid = '' } = pod.metadata
-      if (isKeptBySidecar(pod, [CONTAINERS[labels?.[NAME_LABEL] ?? ''] ?? '']))
-        await client.delete(resources.pods, key, { uid, signal })
+      const { uid = '' } = pod.metadata
+      if (isKeptBySidecar(pod, [containerOf(pod)])) await client.delete(resources.pods, key, { uid, signal })
       return undefined
     },
   })

@@ -4,7 +4,7 @@
 import { pause, waitFor } from '@nestri/runtime'
 import { containerStatus, disruptionOf, isTerminal, outcomeOf } from '../../api/own-container.ts'
 import { limitRangesOf } from '../../helper-pods/resources.ts'
-import { NAME_LABEL, VOLUME_CONTAINER } from '../../helper-pods/sidecars.ts'
+import { isVolumePod, NAME_LABEL, VOLUME_CONTAINER } from '../../helper-pods/sidecars.ts'
 import { isApiError } from '../../kube/errors.ts'
 import { keyOf, resources, resourceType } from '../../kube/objects.ts'
 import type { KubeObject, PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
@@ -216,8 +216,8 @@ function hasEnded(pod: Pod): boolean {
   return outcomeOf(pod, VOLUME_CONTAINER) !== undefined
 }
 
-function isDeletedVolumePod({ metadata: { labels, deletionTimestamp } }: Pod): boolean {
-  return deletionTimestamp !== undefined && /^nestri-(backup|restore)$/.test(labels?.[NAME_LABEL] ?? '')
+function isDeletedVolumePod(pod: Pod): boolean {
+  return pod.metadata.deletionTimestamp !== undefined && isVolumePod(pod)
 }
 
 function whyEnded(pod: Pod | undefined): string {
