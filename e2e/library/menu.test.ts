@@ -151,6 +151,14 @@ describe('an evening with a cartridge for two', () => {
     await inGameMenu(host, 'Players', 'Take the gamepad back')
     await host.locator('.room[data-engaged="true"]').waitFor()
     await assertMoves(host, { hold: await holdBy('keyboard', host) }, 'red')
+
+    await click(phone, 'Menu')
+    await inDialog(phone, 'Players', 'Ask to play')
+    await inGameMenu(host, 'Hand over')
+    await isPlayer(phone, 1)
+    await inDialog(host, 'Players', 'Take the gamepad back')
+    await host.locator('.room[data-engaged="true"]').waitFor()
+    await assertMoves(host, { hold: await holdBy('keyboard', host) }, 'red')
     await inGameMenu(host, 'Save and load', 'Back to the game')
   })
 

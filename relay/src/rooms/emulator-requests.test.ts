@@ -44,7 +44,8 @@ test('the owner can lend the keyboard with the only seat, and the borrower canno
     ['owner', 'phone', true, false],
   ] as const) {
     lineup.act(to, { type: 'seat-ask', seat: 0 }, 0)
-    lineup.act(from, { type: 'seat-grant', seat: 0, to, lent }, 0)
+    // The owner needs nobody's consent.
+    if (to !== 'owner') lineup.act(from, { type: 'seat-grant', seat: 0, to, lent }, 0)
     assert.deepEqual([lineup.status[0]?.holder, lineup.status[0]?.keys], [to, hasKeys])
   }
 })

@@ -54,6 +54,27 @@ test('an owner who has passed the gamepad takes it back, and a friend who has pa
   assert.deepEqual([players(lineup), withKeys(lineup), lineup.seats.waiting], [{ ada: 0 }, ['ada'], ['eve', 'bob']])
 })
 
+test('an owner takes the gamepad and the keys back from a friend who had asked for them', () => {
+  const lineup = open(1, { ada: OWNER, bob: { borrowsKeys: true } })
+  lineup.act('bob', { type: 'seat-ask', seat: 0 }, 0)
+  lineup.act('ada', { type: 'seat-grant', seat: 0, to: 'bob', lent: true }, 0)
+  assert.deepEqual(withKeys(lineup), ['bob'])
+  lineup.act('ada', { type: 'seat-ask', seat: 0 }, 0)
+  assert.deepEqual([players(lineup), withKeys(lineup), lineup.seats.waiting], [{ ada: 0 }, ['ada'], ['bob']])
+})
+
+test('an owner who watches takes a free seat, and displaces a friend only if there is none', () => {
+  const lineup = open(2, { ada: OWNER, bob: {}, eve: {} })
+  lineup.act('ada', { type: 'seat-release', seat: 0 }, 0)
+  lineup.leave('bob', 'closed', 0)
+  lineup.act('ada', { type: 'seat-ask', seat: 1 }, 0)
+  assert.deepEqual(players(lineup), { eve: 0, ada: 1 })
+  join(lineup, 'kim')
+  lineup.act('ada', { type: 'seat-release', seat: 1 }, 0)
+  lineup.act('ada', { type: 'seat-ask', seat: 0 }, 0)
+  assert.deepEqual([players(lineup), lineup.seats.waiting], [{ ada: 0, kim: 1 }, ['eve']])
+})
+
 test('only the owner swaps players, and keeps the keyboard', () => {
   const lineup = open(3, { ada: OWNER, bob: {} })
   assert.throws(() => lineup.act('bob', { type: 'seat-swap', seat: 1, player: 0 }, 0), { code: 'ERR_SEAT' })

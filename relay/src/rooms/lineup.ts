@@ -137,8 +137,9 @@ export class Lineup {
   #changeSeats(viewer: string, action: SeatChange, nowMs: number): void {
     if (this.#isScreen(viewer)) throw new NestriError('ERR_SEAT', { seat: action.seat })
     const isOwner = viewer === this.#owner.viewer
-    // Without a seat, an owner who has passed the gamepad could neither save nor take lent keys back.
-    const mayDisplace = isOwner && (!this.#owner.hasYielded || this.#seats.waiting.includes(viewer))
+    // Without a seat, an owner could neither save nor take lent keys back.
+    const isLeftOut = this.#seats.seats.every(({ holder }) => holder !== null && holder !== viewer)
+    const mayDisplace = isOwner && (!this.#owner.hasYielded || isLeftOut)
     if (mayDisplace && action.type === 'seat-ask') return this.#seatOwner(viewer)
     // Pages of earlier releases ask for seat 0 when all are taken.
     const seat = action.type === 'seat-ask' && this.#owner.isScreen ? Math.max(1, action.seat) : action.seat

@@ -9,7 +9,7 @@ import { Button } from '../parts/controls.tsx'
 import { Row } from '../parts/page.tsx'
 
 export interface PeopleExtras {
-  /** The relay gives a session's owner who waits the first seat without asking its holder. */
+  /** If no seat is free, the relay gives a session's owner the first one without asking its holder. */
   isOwner?: boolean
   /** Further buttons for a viewer in the list. */
   actionsFor?: (viewer: string) => ComponentChildren
@@ -32,8 +32,7 @@ export function PlayersPane({ page, extras, onDone }: PlayersProps): VNode {
     reports.watch(seats.role === 'player')
     return () => reports.watch(false)
   }, [page, seats.role])
-  const takesBack = extras.isOwner === true && waiting.some(({ viewer }) => viewer === seats.viewer)
-  const askText = takesBack ? 'Take the gamepad back' : 'Ask to play'
+  const askText = extras.isOwner === true ? 'Take the gamepad back' : 'Ask to play'
   const thenResume = (act: () => void) => (): void => {
     act()
     onDone()
