@@ -130,6 +130,9 @@ export interface SessionOptions extends DirectOptions {
 /** Counters since the session was opened, and percentiles over the frames since the last call. Times in milliseconds. */
 export interface NativeStats {
   framesCaptured: number
+  /** Those of them that a game has handed over directly, and whether it does so now. */
+  framesDirect: number
+  isDirect: boolean
   framesEncoded: number
   bytesEncoded: number
   encodeMsP50: number

@@ -9,6 +9,8 @@ const SHARES = { clipboard: true, microphone: false }
 function sample(changes: Partial<NativeStats> = {}): NativeStats {
   return {
     framesCaptured: 200,
+    framesDirect: 0,
+    isDirect: false,
     framesEncoded: 100,
     bytesEncoded: 1_000_000,
     encodeMsP50: 3,

@@ -19,6 +19,8 @@ export interface StatsWindow {
 /** The counters of a session that did nothing yet. */
 const NOTHING: NativeStats = {
   framesCaptured: 0,
+  framesDirect: 0,
+  isDirect: false,
   framesEncoded: 0,
   bytesEncoded: 0,
   encodeMsP50: 0,
@@ -70,6 +72,7 @@ export function statsOf(
     captureToSendMsP50: round(median(busy.map(({ captureToSendMsP50 }) => captureToSendMsP50))),
     captureToSendMsP99: round(largest(busy.map(({ captureToSendMsP99 }) => captureToSendMsP99))),
     framesCaptured,
+    ...(last.framesDirect > 0 && { framesDirect: last.framesDirect, isDirect: last.isDirect }),
     framesEncoded,
     drops,
     keyFrames,

@@ -3,8 +3,8 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { NestriError } from '@nestri/protocol'
-import type { Environment, GameFrame, StreamSettings } from '@nestri/protocol'
+import { DIRECT_APIS, NestriError } from '@nestri/protocol'
+import type { DirectApi, Environment, GameFrame, StreamSettings } from '@nestri/protocol'
 import { findProgram } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { chooseGpu, formatGpu } from '../gpu/choose-gpu.ts'
@@ -106,6 +106,8 @@ export interface Drawing {
   zeroCopyObstacle?: string
   /** For the game alone; see `gameDriverEnv`. */
   driverEnv: Offers
+  /** The APIs whose games may hand their frames directly to the encoder. */
+  directApis: readonly DirectApi[]
 }
 
 /** Combines what a started desktop reports with what was known before. */
@@ -116,6 +118,7 @@ export function drawingOf(chosen: ChosenDesktop, renderer: string, ofDesktop?: s
   return {
     renderer,
     driverEnv: gameDriverEnv(kind),
+    directApis: kind?.kind === 'xvfb' && renderer !== 'software' ? DIRECT_APIS : [],
     ...(renderer === 'software' && reason !== '' && { rendererReason: reason.slice(0, MAX_REASON_CHARS) }),
     ...(drawing.length > 0 && { drawing }),
     ...(obstacle && { zeroCopyObstacle: obstacle }),

@@ -245,6 +245,7 @@ function gameConfig(options: StepOptions, mark: Mark, drawing?: Drawing): Partia
   const menuKey = retroArchMenuKey(settings.launchCommand, settings.flavor)
   return {
     withGameLoad: (stats) => load.addTo(limiter?.addTo(stats) ?? stats),
+    ...(limiter && Boolean(drawing?.directApis.length) && { directSocket: limiter.directSocket }),
     ...(menuKey !== undefined && { menuKey }),
     ...(windows && { direct3d: windows.direct3d }),
   }
@@ -268,7 +269,8 @@ function completeGameEnv(
 ): Offers {
   const withDevices = withGamepads(withDriverEnv(windows?.env(baseEnv) ?? baseEnv, drawing?.driverEnv), gamepads)
   const game = mirror?.env(withDevices) ?? withDevices
-  return launch?.env(limiter?.env(game, settings, drawing?.renderer === 'software') ?? game) ?? {}
+  const drawn = { isDrawnByCpu: drawing?.renderer === 'software', directApis: drawing?.directApis ?? [] }
+  return launch?.env(limiter?.env(game, settings, drawn) ?? game) ?? {}
 }
 
 function gameOptions(

@@ -34,6 +34,8 @@ export interface StreamerConfig {
   direct3d?: string
   /** Why the room's desktop cannot pass its frames on the GPU. */
   zeroCopyObstacle?: string
+  /** Where the encoder takes frames directly from the game. */
+  directSocket?: string
   /** For the doctor: see `decodeTo` of the session request. */
   decodeTo?: string
   /** The GPU that was chosen for the room: it encodes, too. */

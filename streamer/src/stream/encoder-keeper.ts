@@ -199,7 +199,8 @@ export class EncoderKeeper implements AsyncDisposable {
       excluded: [...this.#failures.excluded, ...excluded],
       isOwnDesktop: renderer !== undefined,
       ...(gamepads && { gamepads }),
-      menuKey: this.#options.config.menuKey,
+      menuKey: config.menuKey,
+      directSocket: config.directSocket,
       ...(gpu && { gpu }),
     })
     const chosen = isChosen ? this.#formats.preferenceFor(format) : {}

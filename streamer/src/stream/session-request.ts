@@ -31,11 +31,13 @@ export function sessionRequest(
     isOwnDesktop?: boolean
     gamepads?: NativeGamepads
     menuKey?: number | undefined
+    directSocket?: string | undefined
   } = {},
 ): SessionRequest {
   const source = sourceOf(settings)
+  const { directSocket } = change
   return {
-    source,
+    source: source.kind === 'x11' && directSocket !== undefined ? { ...source, directSocket } : source,
     video: videoOf(settings, machine, change.bitrateKbps ?? settings.videoBitrateKbps),
     preference: {
       ...preferenceOf(settings, change.excluded ?? [], change.gpu),

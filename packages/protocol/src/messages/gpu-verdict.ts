@@ -44,6 +44,10 @@ export function gameKindOf({ api, bits }: { api: string; bits: number }): string
   return bits === 32 ? `32-bit ${api}` : api
 }
 
+/** The APIs whose games can hand their frames directly to the encoder (ADR 67). */
+export const DIRECT_APIS = ['OpenGL', 'Vulkan'] as const
+export type DirectApi = (typeof DIRECT_APIS)[number]
+
 /** The desktop on which rooms start. */
 const drawingTrial = v.object({
   /** Such as `labwc with Vulkan`. */

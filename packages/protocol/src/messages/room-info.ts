@@ -120,6 +120,9 @@ export const streamStats = v.object({
   captureToSendMsP50: measure,
   captureToSendMsP99: measure,
   framesCaptured: counter,
+  /** Those of them that the game has handed directly to the encoder, and whether it does so now. Missing until it has. */
+  framesDirect: v.exactOptional(counter),
+  isDirect: v.exactOptional(v.boolean()),
   framesEncoded: counter,
   /** Frames dropped since start, by the stage that dropped them. */
   drops: v.object({

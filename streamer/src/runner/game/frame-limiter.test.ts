@@ -4,14 +4,19 @@ import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import type { DirectApi } from '@nestri/protocol'
 import { FrameLimiter } from './frame-limiter.ts'
 import { COUNTS_BYTES, GameFrameRate } from './game-frame-rate.ts'
 
-function envOf(game: Record<string, string>, settings = {}, isDrawnByCpu = false) {
+function envOf(game: Record<string, string>, settings = {}, isDrawnByCpu = false, directApis: DirectApi[] = []) {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'limiter-'))
   using limiter = FrameLimiter.open({ folder: folder.path, env: { LD_PRELOAD: '/run/$LIB/pads.so' } })
   assert.ok(limiter)
-  return limiter.env(game, { refreshRateHz: 0, framerateFps: 40, maxGameFps: -1, ...settings }, isDrawnByCpu)
+  return limiter.env(
+    game,
+    { refreshRateHz: 0, framerateFps: 40, maxGameFps: -1, ...settings },
+    { isDrawnByCpu, directApis },
+  )
 }
 
 test("keeps the room's own variables, libraries and data folders", () => {
@@ -35,6 +40,14 @@ test("SDL's software renderer is chosen only if the CPU draws", () => {
   assert.deepEqual(sdl(envOf({})), [undefined, undefined])
   assert.deepEqual(sdl(envOf({}, {}, true)), ['1', '0'])
   assert.deepEqual(sdl(envOf({ WAYLAND_DISPLAY: 'wayland-0' }, {}, true)), ['1', undefined])
+})
+
+test('only the given APIs get the socket for direct frames, and the room can switch each off', () => {
+  const direct = (env: Record<string, string>) => [env['NESTRI_DIRECT_OPENGL'], env['NESTRI_DIRECT_VULKAN']]
+  assert.deepEqual(direct(envOf({})), [undefined, undefined])
+  assert.match(direct(envOf({}, {}, false, ['OpenGL'])).join(), /^\/.*\/\.root\/d,$/)
+  const switchedOff = envOf({ NESTRI_DIRECT_OPENGL: 'off' }, {}, false, ['OpenGL', 'Vulkan'])
+  assert.match(direct(switchedOff).join(), /^off,\/.*\/\.root\/d$/)
 })
 
 function counts(...first: number[]) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sets up the frame limiter of a game on the room's own desktop, and reads the frame rate that it counts. The limiter is
-// a preloaded library (native/preload/drawing), which is also a Vulkan layer.
+// a preloaded library (native/preload/drawing), which is also a Vulkan layer, and which also sends direct frames.
 
 import { closeSync, mkdirSync, openSync, readSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { StreamSettings, StreamStats } from '@nestri/protocol'
+import type { DirectApi, StreamSettings, StreamStats } from '@nestri/protocol'
 import { DRAWING_LIBRARY } from '../../system/gamepad-library.ts'
 import { refreshHzOf } from '../desktop/refresh-rate.ts'
 import type { Rates } from '../desktop/refresh-rate.ts'
@@ -19,7 +19,16 @@ const HIGHEST_OWN_FPS = 125
 /** From the XDG Base Directory Specification. */
 const DEFAULT_DATA_DIRS = '/usr/local/share:/usr/share'
 
+/** How the room's desktop draws. */
+export interface LimitedDrawing {
+  isDrawnByCpu: boolean
+  /** The APIs whose games may hand their frames directly to the encoder. */
+  directApis: readonly DirectApi[]
+}
+
 export class FrameLimiter implements Disposable {
+  /** The name is short, because a socket's path may have only 107 bytes. */
+  readonly directSocket: string
   readonly #library: string
   readonly #dataFolder: string
   readonly #layerFolder: string
@@ -37,6 +46,7 @@ export class FrameLimiter implements Disposable {
 
   /** Its files are in the gamepads' folder, because every sandbox shares that one. */
   private constructor(folder: string, libraryFolder: string) {
+    this.directSocket = join(folder, 'd')
     this.#library = join(libraryFolder, DRAWING_LIBRARY)
     this.#dataFolder = join(folder, 'share')
     this.#layerFolder = join(this.#dataFolder, 'vulkan/implicit_layer.d')
@@ -53,7 +63,11 @@ export class FrameLimiter implements Disposable {
   }
 
   /** Completes a game's environment. The room's own variables win. */
-  env(game: Variables, settings: Rates & Pick<StreamSettings, 'maxGameFps'>, isDrawnByCpu: boolean): Variables {
+  env(
+    game: Variables,
+    settings: Rates & Pick<StreamSettings, 'maxGameFps'>,
+    { isDrawnByCpu, directApis }: LimitedDrawing,
+  ): Variables {
     const refreshHz = refreshHzOf(settings)
     return {
       NESTRI_VSYNC_HZ: String(refreshHz),
@@ -64,6 +78,7 @@ export class FrameLimiter implements Disposable {
       ...(isDrawnByCpu && { NESTRI_CPU_DRAWS: '1' }),
       // Otherwise SDL shows even a plain window surface through OpenGL. On Wayland it has no other way.
       ...(isDrawnByCpu && game['WAYLAND_DISPLAY'] === undefined && { SDL_FRAMEBUFFER_ACCELERATION: '0' }),
+      ...Object.fromEntries(directApis.map((api) => [`NESTRI_DIRECT_${api.toUpperCase()}`, this.directSocket])),
       ...game,
       LD_PRELOAD: this.#preload(game),
       XDG_DATA_DIRS: `${game['XDG_DATA_DIRS'] || DEFAULT_DATA_DIRS}:${this.#dataFolder}`,
