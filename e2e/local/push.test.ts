@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { hash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import fs from 'node:fs'
@@ -62,9 +63,13 @@ async function layersOf(tag: string): Promise<Layer[]> {
   return layers
 }
 
+async function firstLayer({ stderr }: ChildProcess): Promise<void> {
+  await new Promise((resolve) => stderr?.on('data', (text) => /Uploaded layer/.test(String(text)) && resolve(0)))
+}
+
 async function killAfterFirstLayer(tag: string): Promise<void> {
   const { child } = push(tag)
-  await new Promise((resolve) => child.stderr?.on('data', (text) => /Uploaded layer/.test(String(text)) && resolve(0)))
+  await firstLayer(child)
   child.kill('SIGKILL')
   await once(child, 'close')
 }
@@ -116,6 +121,18 @@ test('a killed push leaves an existing tag as it was', async () => {
   for (let at = 0; at < 97; at++) put(`build/data/${at}/${at}.bin`, 'another patch')
   await killAfterFirstLayer('42')
   assert.deepEqual(await layersOf('42'), before)
+})
+
+test('a build that is rewritten during its push is not published', async () => {
+  for (let at = 0; at < 97; at++) put(`build/data/${at}/${at}.bin`, 'a third patch')
+  const pushing = push('44')
+  await firstLayer(pushing.child)
+  // It keeps its size and inode.
+  put('build/data/0/0.bin', 'a later patch')
+  const { code, out, err } = await pushing
+  assert.deepEqual({ code, out }, { code: 1, out: '' })
+  assert.match(err, /has changed during the push/)
+  assert.equal((await registry.ask('studio/racer/manifests/44', MANIFEST)).status, 404)
 })
 
 test('a refusal names its cause, and prints nothing that kubectl could apply', async () => {

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Streams a layer as a tar archive whose bytes depend only on names, contents and executable bits.
 
-import { constants, open } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Header, Pax } from 'tar'
 import type { HeaderData } from 'tar'
+import { changedError } from './build-folder.ts'
 import type { Entry } from './build-folder.ts'
 
 const BLOCK_BYTES = 512
-const READ_BYTES = 256 * 1024
+const CHUNK_BYTES = 256 * 1024
+const ZEROS = Buffer.alloc(2 * BLOCK_BYTES)
 /** Some programs take the year 1970 for a missing date, and zip cannot store it. */
 const MODIFIED = new Date(Date.UTC(2000, 0, 1))
 
@@ -17,6 +20,23 @@ const MODIFIED = new Date(Date.UTC(2000, 0, 1))
  * @throws if a file cannot be read, or has changed since it was listed
  */
 export async function* layerArchive(root: string, entries: readonly Entry[]): AsyncGenerator<Buffer> {
+  let parts: Buffer[] = []
+  let bytes = 0
+  for (const part of partsOf(root, entries)) {
+    parts.push(part)
+    bytes += part.length
+    if (bytes < CHUNK_BYTES) continue
+    yield parts.length === 1 ? part : Buffer.concat(parts)
+    parts = []
+    bytes = 0
+    // Uploads and signals get their turn.
+    await nextTurn()
+  }
+  yield Buffer.concat([...parts, ZEROS])
+}
+
+/** It is synchronous, because four trips to the thread pool cost far more than reading a small file. */
+function* partsOf(root: string, entries: readonly Entry[]): Generator<Buffer> {
   const folders = new Set(['.'])
   const folderHeaders = (path: string): Buffer[] => {
     if (folders.has(path)) return []
@@ -29,28 +49,33 @@ export async function* layerArchive(root: string, entries: readonly Entry[]): As
     if (entry.type === 'SymbolicLink') yield headerOf({ type, path, mode: 0o777, linkpath: entry.target })
     if (entry.type !== 'File') continue
     yield headerOf({ type, path, size, mode: entry.isExecutable ? 0o755 : 0o644 })
-    yield* contentOf(join(root, path), entry)
-    if (size % BLOCK_BYTES !== 0) yield Buffer.alloc(BLOCK_BYTES - (size % BLOCK_BYTES))
+    yield* contentOf(`${root}/${path}`, entry)
+    if (size % BLOCK_BYTES !== 0) yield ZEROS.subarray(0, BLOCK_BYTES - (size % BLOCK_BYTES))
   }
-  yield Buffer.alloc(2 * BLOCK_BYTES)
 }
 
 function headerOf(fields: HeaderData): Buffer {
   const data = { uid: 0, gid: 0, size: 0, mtime: MODIFIED, ...fields }
-  const block = Buffer.alloc(BLOCK_BYTES)
-  const needsPax = new Header(data).encode(block)
+  // Node's pool serves only allocUnsafe, and the constructor's filter takes as long as the encoding.
+  const block = Buffer.allocUnsafe(BLOCK_BYTES).fill(0)
+  const needsPax = Object.assign(new Header(), data).encode(block)
   return needsPax ? Buffer.concat([new Pax(data).encode(), block]) : block
 }
 
-async function* contentOf(file: string, listed: { bytes: number; inode: number }): AsyncGenerator<Buffer> {
+function* contentOf(file: string, listed: { bytes: number; inode: number }): Generator<Buffer> {
   // A link or a pipe may have taken the place of the file, or of a folder above it.
-  await using handle = await open(file, constants.O_NOFOLLOW | constants.O_NONBLOCK)
-  const { size, ino } = await handle.stat()
-  if (size !== listed.bytes || ino !== listed.inode) throw new Error(`${file} has changed during the push`)
-  for (let left = size; left > 0;) {
-    const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(Math.min(left, READ_BYTES)))
-    if (bytesRead === 0) throw new Error(`${file} has changed during the push`)
-    left -= bytesRead
-    yield buffer.subarray(0, bytesRead)
+  const descriptor = openSync(file, constants.O_NOFOLLOW | constants.O_NONBLOCK)
+  try {
+    const { size, ino } = fstatSync(descriptor)
+    if (size !== listed.bytes || ino !== listed.inode) throw changedError(file)
+    for (let left = size; left > 0;) {
+      const buffer = Buffer.allocUnsafe(Math.min(left, CHUNK_BYTES))
+      const bytesRead = readSync(descriptor, buffer)
+      if (bytesRead === 0) throw changedError(file)
+      left -= bytesRead
+      yield buffer.subarray(0, bytesRead)
+    }
+  } finally {
+    closeSync(descriptor)
   }
 }

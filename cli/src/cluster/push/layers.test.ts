@@ -8,13 +8,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { test } from 'node:test'
+import { setTimeout as wait } from 'node:timers/promises'
 import { writeFiles } from '@nestri/collections/pc-files'
 import * as fc from 'fast-check'
-import { listBuild } from './build-folder.ts'
+import { assertUnchanged, listBuild } from './build-folder.ts'
 import { layerArchive } from './layer-archive.ts'
 import { splitLayers } from './split-layers.ts'
 
 const { signal } = new AbortController()
+/** Linux before 6.13 dates files by a clock that ticks at least this often. */
+const CLOCK_TICK_MS = 10
 const LONG_PATH = `${'long name '.repeat(12)}/${'größe'.repeat(30)}.dat`
 const FILES = { 'game.x86_64': 'program', 'data/a.pak': 'x'.repeat(700), [LONG_PATH]: '', 'lib/libz.so.1': 'library' }
 
@@ -63,6 +66,35 @@ test('a folder that a link replaces after the listing stops the push, and so doe
   fs.symlinkSync('../private', join(root, 'data'))
   await assert.rejects(buffer(layerArchive(root, entries)), /key has changed during the push/)
   await assert.rejects(listBuild(root, signal), /\.wh\.data must be renamed/)
+})
+
+test('a file that is rewritten, made executable, added or removed during a push stops it', async () => {
+  using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'nestri-push-'))
+  const root = folder.path
+  const file = join(root, 'data/a.pak')
+  writeFiles(root, FILES)
+  fs.utimesSync(file, 1e9, 1e9)
+  const rewrite = (): void => {
+    fs.writeFileSync(file, 'y'.repeat(700))
+    fs.utimesSync(file, 1e9, 1e9)
+  }
+  for (const [path, change] of [
+    ['data/a.pak', rewrite],
+    ['data/a.pak', () => fs.chmodSync(file, 0o755)],
+    ['data/0.pak', () => writeFiles(root, { 'data/0.pak': '' })],
+    ['data/a.pak', () => fs.rmSync(file)],
+    ['z', () => writeFiles(root, { z: '' })],
+    ['z', () => fs.rmSync(join(root, 'z'))],
+  ] as const) {
+    const [{ entries }, before] = [await listBuild(root, signal), await archiveOf(root)]
+    await assertUnchanged(root, entries, signal)
+    await wait(CLOCK_TICK_MS)
+    change()
+    await assert.rejects(assertUnchanged(root, entries, signal), {
+      message: `${root}/${path} has changed during the push`,
+    })
+    assert.ok(!before.equals(await archiveOf(root)), `the next push misses the change of ${path}`)
+  }
 })
 
 test('layers hold every file once, are few enough to mount, and keep a small change under 5 % of the build', async () => {

@@ -4,6 +4,7 @@
 import { createHash, hash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { formatBytes } from '@nestri/protocol/library'
+import { assertUnchanged } from './build-folder.ts'
 import type { Entry } from './build-folder.ts'
 import { layerArchive } from './layer-archive.ts'
 import type { Blob, Registry } from './registry.ts'
@@ -53,6 +54,8 @@ export async function pushImage(
     config: { mediaType: CONFIG, digest: config.digest, size: config.size },
     layers: layers.map(({ digest, size }) => ({ mediaType: LAYER, digest, size })),
   })
+  // Otherwise a build that was rewritten meanwhile could be published half old and half new.
+  await assertUnchanged(root, entries, signal)
   await registry.putManifest(MANIFEST, manifest)
   const bytesOf = (blobs: readonly Blob[]): string => formatBytes(blobs.reduce((sum, { size }) => sum + size, 0))
   report(`Uploaded ${uploaded.length} of ${layers.length} layers, ${bytesOf(uploaded)} of ${bytesOf(layers)}.`)
