@@ -2,9 +2,6 @@
 // Draws through GLX.
 #include "window.h"
 
-#include <time.h>
-#include <unistd.h>
-
 namespace {
 
 // From GLX 1.2 and OpenGL 1.0. Their headers are not needed to build.
@@ -40,8 +37,10 @@ class Canvas {
       fail("the driver makes no OpenGL context");
   }
 
-  void clear(float red, float green, float blue) const {
-    symbol<void(float, float, float, float)>(gl, "glClearColor")(red, green, blue, 1);
+  /// Takes 0xRRGGBB.
+  void clear(uint32_t colour) const {
+    const auto level = [colour](int shift) { return static_cast<float>(colour >> shift & 0xFF) / 0xFF; };
+    symbol<void(float, float, float, float)>(gl, "glClearColor")(level(16), level(8), level(0), 1);
     symbol<void(unsigned)>(gl, "glClear")(kColourBuffer);
   }
 
@@ -62,7 +61,7 @@ void tryOpenGl() {
   if (renderer == nullptr)
     fail("the driver names no renderer");
   for (int frame = 0; frame < kMaxFrames; frame++) {
-    canvas.clear(1, 0, 1);
+    canvas.clear(0xFF00FF);
     canvas.present();
     if (canvas.window.turnsMagenta())
       succeed(renderer);
@@ -70,21 +69,19 @@ void tryOpenGl() {
   fail("no frame reaches the display from ", renderer);
 }
 
-/// Red and green above, blue below left, and a last quarter that is white or magenta for a second each.
-/// streamer/src/doctor/test-picture.ts looks for them.
-void playOpenGl() {
-  constexpr useconds_t kFrameUs = 33'000;
+void playOpenGl(Pattern pattern) {
   const Canvas canvas(true);
   symbol<void(unsigned)>(canvas.gl, "glEnable")(kScissorTest);
   auto* scissor = symbol<void(int, int, int, int)>(canvas.gl, "glScissor");
-  for (;; usleep(kFrameUs)) {
+  for (;; pattern.awaitNextFrame()) {
     const xcb_rectangle_t size = canvas.window.geometry();
     // Mesa follows a window's size at this call.
     symbol<void(int, int, int, int)>(canvas.gl, "glViewport")(0, 0, size.width, size.height);
-    const float colours[4][3] = {{0, 0, 1}, {1, static_cast<float>(time(nullptr) % 2), 1}, {1, 0, 0}, {0, 1, 0}};
     for (int quarter = 0; quarter < 4; quarter++) {
-      scissor(quarter % 2 * size.width / 2, quarter / 2 * size.height / 2, (size.width + 1) / 2, (size.height + 1) / 2);
-      canvas.clear(colours[quarter][0], colours[quarter][1], colours[quarter][2]);
+      // OpenGL's rows count from the bottom.
+      const int y = quarter < 2 ? size.height / 2 : 0;
+      scissor(quarter % 2 * size.width / 2, y, (size.width + 1) / 2, (size.height + 1) / 2);
+      canvas.clear(pattern.colourOf(quarter));
     }
     canvas.present();
   }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 // Only a macro gives both the type and the name of a function.
@@ -43,7 +44,9 @@ void Window::show(xcb_visualid_t visual, uint8_t depth, bool isManaged) {
   const uint32_t values[] = {0, 0, isManaged ? 0U : 1U, colours};
   const uint32_t mask = XCB_CW_BACK_PIXEL | XCB_CW_BORDER_PIXEL | XCB_CW_OVERRIDE_REDIRECT | XCB_CW_COLORMAP;
   const auto create = XCB(create_window);
-  create(connection, depth, id, screen.root, 0, 0, kSidePx, kSidePx, 0, XCB_WINDOW_CLASS_INPUT_OUTPUT, chosen, mask,
+  const uint16_t widthPx = isManaged ? screen.width_in_pixels : kSidePx;
+  const uint16_t heightPx = isManaged ? screen.height_in_pixels : kSidePx;
+  create(connection, depth, id, screen.root, 0, 0, widthPx, heightPx, 0, XCB_WINDOW_CLASS_INPUT_OUTPUT, chosen, mask,
          values);
   if (XCB(request_check)(connection, XCB(map_window_checked)(connection, id)) != nullptr)
     fail("the display refuses the driver's visual");
@@ -70,4 +73,17 @@ xcb_rectangle_t Window::geometry() const {
   const xcb_rectangle_t rectangle{reply->x, reply->y, reply->width, reply->height};
   free(reply);
   return rectangle;
+}
+
+uint32_t Pattern::colourOf(int quarter) const {
+  const bool isWhite = isQuick_ ? frames_ % 2 == 1 : time(nullptr) % 2 == 1;
+  const uint32_t colours[] = {0xFF0000, 0x00FF00, 0x0000FF, isWhite ? 0xFFFFFFU : 0xFF00FFU};
+  return colours[quarter];
+}
+
+void Pattern::awaitNextFrame() {
+  constexpr useconds_t kFrameUs = 33'000;
+  if (frames_++ == 0)
+    dprintf(STDOUT_FILENO, "\nplaying\n");
+  usleep(kFrameUs);
 }

@@ -35,7 +35,8 @@ class Window {
   /// Exits if there is no such display.
   Window();
 
-  /// Visual 0 is that of the screen. A window that is not managed appears at once, with or without a window manager.
+  /// Visual 0 is that of the screen. A managed window has the screen's size. Any other is small, and appears at once,
+  /// with or without a window manager.
   void show(xcb_visualid_t visual, uint8_t depth, bool isManaged);
   /// Waits briefly, then reads the pixels back from the X server.
   [[nodiscard]] bool turnsMagenta() const;
@@ -48,7 +49,24 @@ class Window {
   void* xcb_ = load("libxcb.so.1");
 };
 
+/// What the `play` modes draw: red and green above, blue below left, and a last quarter that is white or magenta.
+/// streamer/src/doctor/test-picture.ts looks for them.
+class Pattern {
+ public:
+  /// The last quarter changes each second, or with `isQuick` at each frame.
+  explicit Pattern(bool isQuick) : isQuick_(isQuick) {}
+
+  /// As 0xRRGGBB. Quarters count from the top left, row by row.
+  [[nodiscard]] uint32_t colourOf(int quarter) const;
+  /// Call it after each frame is presented. The first call prints `playing`.
+  void awaitNextFrame();
+
+ private:
+  bool isQuick_;
+  unsigned frames_ = 0;
+};
+
 [[noreturn]] void tryOpenGl();
-[[noreturn]] void playOpenGl();
+[[noreturn]] void playOpenGl(Pattern pattern);
 [[noreturn]] void tryEgl();
 [[noreturn]] void tryVulkan();
