@@ -1086,6 +1086,7 @@ spec:
                     h264Profile: {type: string, maxLength: 16, description: "For H.264: baseline or high."}
                     zeroCopy: {type: boolean, description: "Whether no frame was copied by the CPU on its way."}
                     copyReason: {type: string, maxLength: 500, description: "Why frames are copied although the room asks for zero copy."}
+                    directFrames: {type: boolean, description: "True while the game hands its frames directly to the encoder, and not through Xvfb; otherwise absent. An interruption shows only after 15 s."}
                     copies:
                       type: array
                       maxItems: 8

@@ -48,6 +48,15 @@ test('a card that fails during play and comes back gets a line each time, even i
   assert.equal(report.view?.cpuReason, undefined)
 })
 
+test('the terminal says when frames come directly from the game, and when that has ended', () => {
+  const report = new GraphicsReport(SPEC, { withoutGpu: false, expectsGpu: true })
+  const direct = { ...ON_GPU, directFrames: true } as const
+  assert.deepEqual(
+    [ON_GPU, direct, direct, ON_GPU].flatMap((info) => report.update(info)).map((line) => line.split(', ').at(-1)),
+    ['H.264 with frames directly from the game', 'H.264 from copied frames'],
+  )
+})
+
 test('a room that cannot expect a GPU prints no problem, and its status says why', () => {
   const none = { ...SPEC, gpu: { ...SPEC.gpu, mode: 'none' } } as const
   for (const [spec, withoutGpu, expectsGpu, reason] of [

@@ -95,6 +95,7 @@ function graphicsOf(encoder: NonNullable<Room['status']>['encoder'] = {}): { gra
       ...(format && { format }),
       ...(type === 'hardware' && { zeroCopy }),
       ...(copyReason && { copyReason }),
+      ...(encoder.directFrames === true && { directFrames: true }),
       ...(renderer && { renderer }),
       ...offGpuOf(
         renderer,

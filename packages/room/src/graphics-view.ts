@@ -10,7 +10,7 @@ import type { GraphicsView } from '@nestri/protocol/library'
  * @param withoutGpu why the room has no GPU at all. It replaces the runner's list of what it has tried
  */
 export function graphicsView(spec: NestriRoomSpec, info: EncoderInfo, withoutGpu?: string): GraphicsView {
-  const { name, type, codec, h264Profile, copies, copyReason, renderer, direct3d } = info
+  const { name, type, codec, h264Profile, copies, copyReason, directFrames, renderer, direct3d } = info
   const whole = withoutGpu ?? (spec.gpu.mode === 'none' ? 'The room has gpu.mode: none' : undefined)
   const reasons =
     whole !== undefined && type === 'software' ? [whole] : [drawingReason(spec, info), encodingReason(info)]
@@ -20,6 +20,7 @@ export function graphicsView(spec: NestriRoomSpec, info: EncoderInfo, withoutGpu
     encoderType: type,
     format: formatOfCodec(codec, h264Profile),
     ...(type === 'hardware' && { zeroCopy: copies?.length === 0, ...(copyReason && { copyReason }) }),
+    ...(directFrames && { directFrames }),
     ...(renderer !== undefined && { renderer }),
     ...offGpuOf(
       renderer,

@@ -88,7 +88,7 @@ export function overlayRows(sample: OverlayStats): OverlayRow[] {
     ),
     ...(encoder?.renderer === undefined
       ? []
-      : [row('Drawn by', drawnBy(encoder.renderer) + exceptApis(encoder), copiesNote(encoder))]),
+      : [row('Drawn by', drawnBy(encoder.renderer) + exceptApis(encoder), copiesNote(encoder, stats?.isDirect))]),
     bitrateRow(sample),
     row('Round trip', ms(sample.rttMs), `To the server and back, over ${sample.protocol ?? 'an unknown protocol'}`),
     row('Loss', percent(sample.lossPercent), 'Lost packets; most are sent again'),
@@ -146,7 +146,8 @@ function drawnBy(renderer: string): string {
   return renderer === 'software' ? 'the processor' : renderer.replace(/ \(.*/, '')
 }
 
-function copiesNote({ renderer, copies = [] }: EncoderInfo): string {
+function copiesNote({ renderer, copies = [] }: EncoderInfo, isDirect = false): string {
+  if (isDirect) return `${renderer}. The game hands its frames directly to the encoder`
   const way =
     copies.length === 0 ? 'No frame is copied by the processor' : `Copied by the processor: ${copies.join(', ')}`
   return renderer === 'software' ? way : `${renderer}. ${way}`

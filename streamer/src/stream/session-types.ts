@@ -11,7 +11,8 @@ import type { Failures } from './failed-encoders.ts'
 export type EncoderPhase =
   /** Also while the next start waits for its time. `probing` names what is being tried. */
   | { kind: 'starting'; probing: string }
-  | { kind: 'up'; info: EncoderInfo; liveBitrate: LiveBitrate; restarting: boolean }
+  /** `differingSeconds`: for how many seconds in a row the stats have contradicted `info.directFrames`. */
+  | { kind: 'up'; info: EncoderInfo; liveBitrate: LiveBitrate; restarting: boolean; differingSeconds?: number }
 
 /** The media connection. */
 export type MediaPhase =

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { RelayToRunner } from '@nestri/protocol'
+import type { RelayToRunner, StreamStats } from '@nestri/protocol'
 import { MAX_FAILED_STARTS, next, startSession } from './session.ts'
 import type { Effect, SessionEvent, SessionState } from './session-types.ts'
 
@@ -327,4 +327,28 @@ test('zero copy gets no second chance after a crash or a stall, and its encoder 
     failures: 1,
     zeroCopyFailure: 'SIGSEGV',
   })
+})
+
+/** Takes a letter for each second: `d`irect, `i`ndirect or `r`esting. Gives what the relay is told, and in which second. */
+function directReports(seconds: string): [number, boolean][] {
+  let { state } = run(...STREAMING)
+  return seconds.split('').flatMap((letter, second) => {
+    const stats = { isDirect: letter === 'd', resting: letter === 'r' } as StreamStats
+    const step = next(state, { type: 'encoder-event', event: { type: 'stats', stats } })
+    state = step.state
+    return step.effects.flatMap((effect): [number, boolean][] =>
+      effect.kind === 'send' && effect.message.type === 'encoder'
+        ? [[second, effect.message.encoder.directFrames === true]]
+        : [],
+    )
+  })
+}
+
+test('the relay hears of direct frames after 2 s, and of their end after 15 s in which somebody watches', () => {
+  assert.deepEqual(directReports('idididi'), [])
+  assert.deepEqual(directReports(`dd${'i'.repeat(14)}d${'i'.repeat(14)}${'r'.repeat(60)}`), [[1, true]])
+  assert.deepEqual(directReports(`dd${'i'.repeat(20)}`), [
+    [1, true],
+    [16, false],
+  ])
 })

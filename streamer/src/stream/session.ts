@@ -6,9 +6,10 @@
 // replaced, while capture and game keep running. If the encoder process dies, the relay keeps the room.
 
 import { ERRORS } from '@nestri/protocol'
-import type { RelayToRunner } from '@nestri/protocol'
+import type { RelayToRunner, StreamStats } from '@nestri/protocol'
 import type { CommandBody, EncoderEvent, Started } from '../encoder/contract.ts'
 import { withoutDebugText } from '../pipeline/fallback-reason.ts'
+import { followDirectFrames } from './direct-frames.ts'
 import { commandsFor, NO_OVERRIDES, withSeat } from './encoder-overrides.ts'
 import type { EncoderOverrides } from './encoder-overrides.ts'
 import { crashedEncoders, failedInUse, isOnGpu, isZeroCopy, NO_FAILURES } from './failed-encoders.ts'
@@ -151,7 +152,7 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
     case 'connection':
       return onConnection(state, event.state)
     case 'stats':
-      return { state, effects: [{ kind: 'send', message: { type: 'stats', stats: event.stats } }] }
+      return onStats(state, event.stats)
     case 'video-stall': {
       if (event.attempt !== 2) return same(state)
       const reason = `no picture for ${Math.round(event.stalledMs / 1000)} s (${event.stage})`
@@ -172,6 +173,16 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
     case 'second-failed':
       return same(state)
   }
+}
+
+function onStats(state: RunningState, stats: StreamStats): Step {
+  const { encoder } = state
+  const effects: Effect[] = [{ kind: 'send', message: { type: 'stats', stats } }]
+  if (encoder.kind !== 'up') return { state, effects }
+  const followed = followDirectFrames(encoder, stats)
+  const after = { ...state, encoder: { ...encoder, ...followed } }
+  if (followed.info !== encoder.info && state.admitted) effects.push(...encoderMessage(after))
+  return { state: after, effects }
 }
 
 function withoutFailed(state: RunningState, failure: Extract<EncoderEvent, { type: 'error' }>): RunningState {

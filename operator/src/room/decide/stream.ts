@@ -192,6 +192,7 @@ function encoderOf(
     type,
     zeroCopy: copies?.length === 0,
     ...(copyReason && { copyReason: copyReason.slice(0, 500) }),
+    ...(encoder.directFrames && { directFrames: true }),
     ...(copies === undefined ? {} : { copies: copies.slice(0, 8).map((stage) => stage.slice(0, 64)) }),
     ...(capture === undefined ? {} : { capture }),
     ...drawingOf(encoder),

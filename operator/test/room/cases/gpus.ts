@@ -92,6 +92,15 @@ test("the kinds of games that miss the card reach the room's status and the libr
   assert.match(graphicsText(graphics), /drawn by .* \(not 32-bit OpenGL\)/)
 })
 
+test("direct frames reach the room's status and the library's host, and leave both again", () => {
+  const what = playing({ ...ON_GPU, directFrames: true })
+  const room = stored(decide(what), what.room)
+  assert.equal(room.status?.encoder?.directFrames, true)
+  const { graphics } = statusOf(room) as { graphics: GraphicsView }
+  assert.match(graphicsText(graphics), /with frames directly from the game/)
+  assert.equal(stored(decide({ ...playing(ON_GPU), room }), room).status?.encoder?.directFrames, undefined)
+})
+
 test("the runner's reason for drawing on the CPU reaches the condition and the library's host", () => {
   const what = playing({ ...ON_GPU, renderer: 'software', rendererReason: 'nvidia-drm is not loaded.' })
   const plan = decide(what)

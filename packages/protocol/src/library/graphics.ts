@@ -34,6 +34,8 @@ export interface GraphicsView {
   zeroCopy?: boolean
   /** Why they are copied although the room asks for zero copy. */
   copyReason?: string
+  /** As in `EncoderInfo`. */
+  directFrames?: true
   /** A GPU as its driver names it, or `software`. Missing if the room has no desktop of its own. */
   renderer?: string
   /** Kinds of games that do not reach the GPU which draws the others, such as `32-bit OpenGL`. */
@@ -65,13 +67,14 @@ export function graphicsText({
   encoderType,
   format,
   zeroCopy,
+  directFrames,
   renderer,
   offGpu,
   direct3d,
 }: GraphicsView): string {
   const encoded = `encoded by ${encoder} (${encoderType})`
   const path = zeroCopy === undefined ? '' : zeroCopy ? ' with zero copy' : ' from copied frames'
-  const sent = format && FORMAT_TITLES[format] + path
+  const sent = format && FORMAT_TITLES[format] + (directFrames ? ' with frames directly from the game' : path)
   const except = offGpu ? ` (not ${offGpu.join(' or ')})` : ''
   const drawn = renderer && `drawn by ${renderer === 'software' ? 'the CPU' : rendererName(renderer)}${except}`
   return [encoded, drawn, sent, direct3d && `Direct3D through ${direct3d}`].filter(Boolean).join(', ')

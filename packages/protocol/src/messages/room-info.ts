@@ -40,6 +40,8 @@ export const encoderInfo = v.object({
   direct3d: v.exactOptional(text),
   /** Stages in which the processor copies every frame: `capture`, `conversion`, `upload`, `encoder`. Empty = none. */
   copies: v.exactOptional(v.pipe(v.array(shortText), v.maxLength(8))),
+  /** Present while the game hands its frames directly to the encoder. Interruptions of some seconds do not show here. */
+  directFrames: v.exactOptional(v.literal(true)),
   layout: v.exactOptional(videoLayout),
 })
 export type EncoderInfo = v.InferOutput<typeof encoderInfo>

@@ -173,6 +173,8 @@ export interface RoomStatusEncoder {
   zeroCopy?: boolean
   /** Why frames are copied although the room asks for zero copy. Range: at most 500 characters. */
   copyReason?: string
+  /** True while the game hands its frames directly to the encoder, and not through Xvfb; otherwise absent. An interruption shows only after 15 s. */
+  directFrames?: boolean
   /** Stages in which the CPU copies every frame. Range: at most 8 items. */
   copies?: string[]
   /** Where the video comes from. Range: at most 16 characters. */
