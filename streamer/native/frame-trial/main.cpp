@@ -17,5 +17,7 @@ int main(int count, char** arguments) {
     tryVulkan();
   if (strcmp(mode, "play") == 0)
     playOpenGl(pattern);
-  fail("usage: nestri-frame-trial opengl|egl|vulkan|play [quick]", "", 2);
+  if (strcmp(mode, "play-vulkan") == 0)
+    playVulkan(pattern);
+  fail("usage: nestri-frame-trial opengl|egl|vulkan|play|play-vulkan [quick]", "", 2);
 }

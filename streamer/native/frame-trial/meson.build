@@ -7,7 +7,7 @@ if small_compiler.length() > 0
   frame_trials += custom_target(
     'nestri-frame-trial-32',
     input: frame_sources,
-    depend_files: files('vulkan_abi.h', 'window.h'),
+    depend_files: files('../preload/drawing/vulkan/abi.h', 'window.h'),
     output: 'nestri-frame-trial-32',
     command: small_compiler + frame_args + [
       '-std=c++23', '-fno-exceptions', '-s', '-o', '@OUTPUT@', '@INPUT@',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws through a Vulkan swapchain, on the device that a game would take.
-#include "vulkan_abi.h"
+#include "../preload/drawing/vulkan/abi.h"
 #include "window.h"
 
 #include <stdio.h>
@@ -8,7 +8,6 @@
 namespace {
 
 constexpr uint32_t kMaxListed = 16;
-constexpr uint64_t kForever = ~uint64_t{0};
 
 void* loader = nullptr;
 
@@ -18,12 +17,12 @@ void call(const char* name, Arguments... arguments) {
   symbol<void(Arguments...)>(loader, name)(arguments...);
 }
 
-/// The same for a function that returns a VkResult. Exits on an error.
+/// The same for a function that returns a VkResult. False if the swapchain is out of date. Exits on any other error.
 template <typename... Arguments>
-void require(const char* name, Arguments... arguments) {
-  const int32_t result = symbol<int32_t(Arguments...)>(loader, name)(arguments...);
-  if (result >= 0)
-    return;
+bool require(const char* name, Arguments... arguments) {
+  const vk::Result result = symbol<vk::Result(Arguments...)>(loader, name)(arguments...);
+  if (result >= 0 || result == vk::kOutOfDate)
+    return result >= 0;
   char text[64];
   (void)snprintf(text, sizeof text, " fails with Vulkan error %d", result);
   fail(name, text);
@@ -71,94 +70,154 @@ uint32_t presentingFamily(const Gpu& gpu, vk::Object surface) {
   fail(gpu.properties.name, " cannot present to this display");
 }
 
-class Swapchain {
+/// A window with a swapchain.
+class Canvas {
  public:
-  Swapchain(const Gpu& gpu, vk::Object surface) {
-    const uint32_t family = presentingFamily(gpu, surface);
+  explicit Canvas(bool isManaged) {
+    loader = load("libvulkan.so.1");
+    window.show(0, XCB_COPY_FROM_PARENT, isManaged);
+    const char* extensions[] = {"VK_KHR_surface", "VK_KHR_xcb_surface"};
+    const vk::InstanceInfo wanted{.extensions = {2, extensions}};
+    void* instance = nullptr;
+    if (symbol<vk::Result(const void*, void*, void**)>(loader, "vkCreateInstance")(&wanted, nullptr, &instance) < 0)
+      fail("no Vulkan driver starts");
+    const vk::XcbSurfaceInfo target{.connection = window.connection, .window = window.id};
+    require("vkCreateXcbSurfaceKHR", instance, &target, nullptr, &surface_);
+    gpu = bestGpu(instance);
+    createDevice();
+  }
+
+  /// Shows four colours as 0xRRGGBB, from the upper left quarter to the lower right.
+  void present(const uint32_t (&colours)[4]) {
+    const xcb_rectangle_t wanted = window.geometry();
+    if (!isCurrent_ || wanted.width != size_.width || wanted.height != size_.height)
+      createSwapchain();
+    uint32_t index = 0;
+    isCurrent_ = require("vkAcquireNextImageKHR", device_, swapchain_, vk::kForever, vk::kNone, acquired_, &index);
+    if (!isCurrent_)
+      return;
+    require("vkWaitForFences", device_, 1U, &acquired_, 1U, vk::kForever);
+    require("vkResetFences", device_, 1U, &acquired_);
+    record(images_[index % kMaxListed], colours);
+    const vk::SubmitInfo submit{.buffers = &commands_};
+    require("vkQueueSubmit", queue_, 1U, &submit, vk::kNone);
+    require("vkQueueWaitIdle", queue_);
+    const vk::PresentInfo shown{.swapchains = &swapchain_, .indices = &index};
+    isCurrent_ = require("vkQueuePresentKHR", queue_, &shown);
+  }
+
+  Window window;
+  Gpu gpu;
+
+ private:
+  void createDevice() {
+    const uint32_t family = presentingFamily(gpu, surface_);
     const float priority = 1;
     const vk::QueueInfo queue{.family = family, .priorities = &priority};
     const char* extension = "VK_KHR_swapchain";
-    const vk::DeviceInfo device{.queues = &queue, .extensions = &extension};
+    const vk::DeviceInfo device{.queues = &queue, .extensions = {1, &extension}};
     require("vkCreateDevice", gpu.handle, &device, nullptr, &device_);
     call("vkGetDeviceQueue", device_, family, 0U, &queue_);
-    vk::SurfaceCapabilities limits{};
-    require("vkGetPhysicalDeviceSurfaceCapabilitiesKHR", gpu.handle, surface, &limits);
-    const vk::SwapchainInfo chain{
-        .surface = surface, .minImageCount = limits.minImageCount, .width = kSidePx, .height = kSidePx};
-    require("vkCreateSwapchainKHR", device_, &chain, nullptr, &swapchain_);
-    uint32_t count = kMaxListed;
-    require("vkGetSwapchainImagesKHR", device_, swapchain_, &count, images_);
     const vk::CommandPoolInfo pool{.family = family};
-    require("vkCreateCommandPool", device_, &pool, nullptr, &pool_);
+    vk::CommandBufferInfo buffer;
+    require("vkCreateCommandPool", device_, &pool, nullptr, &buffer.pool);
+    require("vkAllocateCommandBuffers", device_, &buffer, &commands_);
     const vk::FenceInfo fence;
     require("vkCreateFence", device_, &fence, nullptr, &acquired_);
   }
 
-  void presentMagenta() {
-    uint32_t index = 0;
-    require("vkAcquireNextImageKHR", device_, swapchain_, kForever, vk::Object{0}, acquired_, &index);
-    require("vkWaitForFences", device_, 1U, &acquired_, 1U, kForever);
-    require("vkResetFences", device_, 1U, &acquired_);
-    void* commands = recordClear(images_[index % kMaxListed]);
-    const vk::SubmitInfo submit{.buffers = &commands};
-    require("vkQueueSubmit", queue_, 1U, &submit, vk::Object{0});
+  void createSwapchain() {
     require("vkQueueWaitIdle", queue_);
-    const vk::PresentInfo present{.swapchains = &swapchain_, .indices = &index};
-    require("vkQueuePresentKHR", queue_, &present);
+    call("vkDestroySwapchainKHR", device_, swapchain_, nullptr);
+    vk::SurfaceCapabilities limits{};
+    require("vkGetPhysicalDeviceSurfaceCapabilitiesKHR", gpu.handle, surface_, &limits);
+    size_ = limits.size;
+    // Every driver has this format for an X window.
+    const vk::SwapchainInfo chain{.surface = surface_,
+                                  .minImageCount = limits.minImageCount,
+                                  .format = vk::kBgraUnorm,
+                                  .size = size_,
+                                  .usage = vk::kTransferDestinationUsage | vk::kColourAttachmentUsage};
+    require("vkCreateSwapchainKHR", device_, &chain, nullptr, &swapchain_);
+    uint32_t count = kMaxListed;
+    require("vkGetSwapchainImagesKHR", device_, swapchain_, &count, images_);
+    createPixels();
   }
 
- private:
-  [[nodiscard]] void* recordClear(vk::Object image) const {
-    void* commands = nullptr;
-    const vk::CommandBufferInfo buffer{.pool = pool_};
-    require("vkAllocateCommandBuffers", device_, &buffer, &commands);
+  /// Without a render pass, only a copy from a buffer can fill a part of an image.
+  void createPixels() {
+    call("vkDestroyBuffer", device_, pixels_, nullptr);
+    call("vkFreeMemory", device_, memory_, nullptr);
+    const vk::BufferInfo buffer{.bytes = 4 * quarterBytes(),
+                                .usage = vk::kTransferSourceUsage | vk::kTransferDestinationUsage};
+    require("vkCreateBuffer", device_, &buffer, nullptr, &pixels_);
+    vk::MemoryRequirements needs{};
+    call("vkGetBufferMemoryRequirements", device_, pixels_, &needs);
+    const vk::MemoryInfo memory{.bytes = needs.bytes, .type = static_cast<uint32_t>(__builtin_ctz(needs.types))};
+    require("vkAllocateMemory", device_, &memory, nullptr, &memory_);
+    require("vkBindBufferMemory", device_, pixels_, memory_, uint64_t{0});
+  }
+
+  [[nodiscard]] uint64_t quarterBytes() const {
+    return uint64_t{(size_.width + 1) / 2} * ((size_.height + 1) / 2) * sizeof(uint32_t);
+  }
+
+  void record(vk::Object image, const uint32_t (&colours)[4]) const {
+    constexpr uint32_t kOpaque = 0xFF000000;
     const vk::BeginInfo begin;
-    require("vkBeginCommandBuffer", commands, &begin);
-    const auto pass = [commands](const vk::ImageBarrier& barrier) {
-      call("vkCmdPipelineBarrier", commands, vk::kAllCommandsStage, vk::kAllCommandsStage, 0U, 0U, nullptr, 0U, nullptr,
-           1U, &barrier);
+    require("vkBeginCommandBuffer", commands_, &begin);
+    for (uint32_t quarter = 0; quarter < 4; quarter++)
+      call("vkCmdFillBuffer", commands_, pixels_, quarter * quarterBytes(), quarterBytes(), colours[quarter] | kOpaque);
+    const auto pass = [this](const vk::ImageBarrier& barrier) {
+      const vk::MemoryBarrier filled{.sourceAccess = vk::kTransferWrite, .destinationAccess = vk::kTransferRead};
+      call("vkCmdPipelineBarrier", commands_, vk::kAllCommandsStage, vk::kAllCommandsStage, 0U, 1U, &filled, 0U,
+           nullptr, 1U, &barrier);
     };
     pass({.destinationAccess = vk::kTransferWrite, .newLayout = vk::kTransferDestinationLayout, .image = image});
-    const float magenta[] = {1, 0, 1, 1};
-    const vk::ImageRange whole;
-    call("vkCmdClearColorImage", commands, image, vk::kTransferDestinationLayout, magenta, 1U, &whole);
+    for (uint32_t quarter = 0; quarter < 4; quarter++) {
+      const uint32_t column = quarter % 2;
+      const uint32_t row = quarter / 2;
+      const vk::BufferImageCopy part{.offsetBytes = quarter * quarterBytes(),
+                                     .x = column * (size_.width / 2),
+                                     .y = row * (size_.height / 2),
+                                     .size = {(size_.width + column) / 2, (size_.height + row) / 2}};
+      call("vkCmdCopyBufferToImage", commands_, pixels_, image, vk::kTransferDestinationLayout, 1U, &part);
+    }
     pass({.sourceAccess = vk::kTransferWrite,
           .oldLayout = vk::kTransferDestinationLayout,
           .newLayout = vk::kPresentLayout,
           .image = image});
-    require("vkEndCommandBuffer", commands);
-    return commands;
+    require("vkEndCommandBuffer", commands_);
   }
 
+  vk::Object surface_ = vk::kNone;
   void* device_ = nullptr;
   void* queue_ = nullptr;
-  vk::Object swapchain_ = 0;
+  void* commands_ = nullptr;
+  vk::Object acquired_ = vk::kNone;
+  vk::Object swapchain_ = vk::kNone;
+  bool isCurrent_ = false;
+  vk::Extent size_;
   vk::Object images_[kMaxListed] = {};
-  vk::Object pool_ = 0;
-  vk::Object acquired_ = 0;
+  vk::Object pixels_ = vk::kNone;
+  vk::Object memory_ = vk::kNone;
 };
 
 }  // namespace
 
 void tryVulkan() {
-  loader = load("libvulkan.so.1");
-  Window window;
-  window.show(0, XCB_COPY_FROM_PARENT, false);
-  const char* extensions[] = {"VK_KHR_surface", "VK_KHR_xcb_surface"};
-  const vk::InstanceInfo wanted{.extensionCount = 2, .extensions = extensions};
-  void* instance = nullptr;
-  if (symbol<int32_t(const vk::InstanceInfo*, void*, void**)>(loader, "vkCreateInstance")(&wanted, nullptr, &instance) <
-      0)
-    fail("no Vulkan driver starts");
-  const vk::XcbSurfaceInfo target{.connection = window.connection, .window = window.id};
-  vk::Object surface = 0;
-  require("vkCreateXcbSurfaceKHR", instance, &target, nullptr, &surface);
-  const Gpu gpu = bestGpu(instance);
-  Swapchain swapchain(gpu, surface);
+  constexpr uint32_t kMagenta = 0xFF00FF;
+  Canvas canvas(false);
   for (int frame = 0; frame < kMaxFrames; frame++) {
-    swapchain.presentMagenta();
-    if (window.turnsMagenta())
-      succeed(gpu.properties.name);
+    canvas.present({kMagenta, kMagenta, kMagenta, kMagenta});
+    if (canvas.window.turnsMagenta())
+      succeed(canvas.gpu.properties.name);
   }
-  fail("no frame reaches the display from ", gpu.properties.name);
+  fail("no frame reaches the display from ", canvas.gpu.properties.name);
+}
+
+void playVulkan(Pattern pattern) {
+  Canvas canvas(true);
+  for (;; pattern.awaitNextFrame())
+    canvas.present({pattern.colourOf(0), pattern.colourOf(1), pattern.colourOf(2), pattern.colourOf(3)});
 }

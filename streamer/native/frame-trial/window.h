@@ -70,3 +70,4 @@ class Pattern {
 [[noreturn]] void playOpenGl(Pattern pattern);
 [[noreturn]] void tryEgl();
 [[noreturn]] void tryVulkan();
+[[noreturn]] void playVulkan(Pattern pattern);
