@@ -124,7 +124,7 @@ async function copyWorkerSource(target) {
 
 /** Whether the addon is built from this file. Other files would only invalidate the builder's cache. */
 function isNativeSource(path) {
-  return /\.(cpp|h|build|sh)$/.test(path) && !/(^|\/)(build[^/]*|tests)\//.test(path)
+  return /\.(cpp|h|build|sh|glsl|in)$/.test(path) && !/(^|\/)(build[^/]*|tests)\//.test(path)
 }
 
 /** A workspace, the workspaces that it imports, and their packages, as they lie in the clone. */

@@ -43,7 +43,7 @@ add_project_arguments('-DGST_USE_UNSTABLE_API', language: 'cpp')
 
 # Most of a file's time goes into its headers, so the core is compiled in two halves. No two files of one target may
 # give the same name to something of their own.
-in_units = ['unity=on', 'unity_size=38']
+in_units = ['unity=on', 'unity_size=40']
 # For programs that spend their time in system calls.
 less_optimized = get_option('optimization') == '3' ? ['optimization=1'] : []
 
@@ -65,6 +65,8 @@ core_sources = files(
   'bitstream/clean_frame.cpp',
   'bitstream/sps_hints.cpp',
   'capture/colour_rows.cpp',
+  'capture/direct/direct_frame.cpp',
+  'capture/direct/direct_link.cpp',
   'capture/frame_slot.cpp',
   'capture/gl_context.cpp',
   'capture/gpu_frames.cpp',
@@ -123,9 +125,11 @@ core_sources = files(
   'x11/x11_clipboard.cpp',
   'x11/x11_connection.cpp',
   'x11/x11_damage.cpp',
+  'x11/x11_direct.cpp',
   'x11/x11_focus.cpp',
   'x11/x11_injector.cpp',
   'x11/x11_memory.cpp',
+  'x11/x11_repaint.cpp',
   'x11/x11_requests.cpp',
   'x11/x11_screen.cpp',
   'x11/x11_source.cpp',

@@ -145,6 +145,7 @@ SessionOptions toSessionOptions(const Napi::Object& from) {
   options.source.kind = sourceKind(text(source, "kind"));
   options.source.display = text(source, "display");
   options.source.gpu = text(source, "gpu");
+  options.source.directSocket = text(source, "directSocket");
   options.widthPx = number(from, "widthPx");
   options.heightPx = number(from, "heightPx");
   options.framerateFps = number(from, "framerateFps");
@@ -360,6 +361,8 @@ Napi::Value toJs(Napi::Env env, const Stats& stats, uint64_t eventsDropped) {
                                              {"request", count(KeyFrameReason::request)},
                                              {"unasked", count(KeyFrameReason::unasked)}})},
                     {"largestFrameBytes", js(env, stats.largestFrameBytes)},
+                    {"framesDirect", js(env, stats.framesDirect)},
+                    {"isDirect", Napi::Boolean::New(env, stats.isDirect)},
                     {"choosesMoment", Napi::Boolean::New(env, stats.choosesMoment)},
                     {"audioPackets", js(env, stats.audioPackets)},
                     {"inputEvents", js(env, stats.inputEvents)},

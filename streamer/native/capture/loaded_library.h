@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <memory>
+#include <utility>
 
 namespace nestri {
 
@@ -32,12 +33,12 @@ class Descriptor {
     if (file_ >= 0)
       close(file_);
   }
-  Descriptor(const Descriptor&) = delete;
+  Descriptor(Descriptor&& other) noexcept : file_(std::exchange(other.file_, -1)) {}
   Descriptor& operator=(const Descriptor&) = delete;
   [[nodiscard]] int get() const { return file_; }
 
  private:
-  const int file_;
+  int file_;
 };
 
 }  // namespace nestri

@@ -54,7 +54,22 @@ void interleave(const ColourRows& from, int count, int shift, uint8_t* to) {
   }
 }
 
+std::optional<ScreenOverlay> relativeTo(const Viewport& area, std::optional<ScreenOverlay> overlay) {
+  if (overlay) {
+    overlay->x -= area.x;
+    overlay->y -= area.y;
+  }
+  return overlay;
+}
+
 }  // namespace
+
+ScreenPixels crop(const ScreenPixels& screen, const Viewport& viewport) {
+  const auto& [x, y, size, desktop] = viewport;
+  const int pixelBytes = GST_VIDEO_FORMAT_INFO_PSTRIDE(gst_video_format_get_info(screen.format), 0);
+  const uint8_t* first = screen.first + static_cast<ptrdiff_t>(y) * screen.strideBytes + x * pixelBytes;
+  return {screen.format, first, screen.strideBytes, size.widthPx, size.heightPx};
+}
 
 const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y,
                                       int thread) {
@@ -72,45 +87,36 @@ const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::opt
   return reinterpret_cast<const uint8_t*>(row);
 }
 
-BufferPtr ScreenConverter::convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay) {
-  if (!viewport_ || !viewport_->liesIn({screen.widthPx, screen.heightPx}))
-    return convertAll(screen, overlay);
-  const auto& [x, y, size, desktop] = *viewport_;
-  const int pixelBytes = GST_VIDEO_FORMAT_INFO_PSTRIDE(gst_video_format_get_info(screen.format), 0);
-  const uint8_t* first = screen.first + static_cast<ptrdiff_t>(y) * screen.strideBytes + x * pixelBytes;
-  std::optional<ScreenOverlay> moved = overlay;
-  if (moved) {
-    moved->x -= x;
-    moved->y -= y;
-  }
-  return convertAll({screen.format, first, screen.strideBytes, size.widthPx, size.heightPx}, moved);
+Viewport ScreenConverter::areaIn(FrameSize screen) const {
+  Viewport area = viewport_ && viewport_->liesIn(screen) ? *viewport_ : Viewport{.size = screen};
+  area.desktop = screen;
+  return area;
 }
 
-void ScreenConverter::convertPair(const ColourRows& pixels, const GstVideoFrame& frame, int y, int next, int thread) {
-  const int width = pixels.widthPx;
+template <typename Fill>
+void ScreenConverter::writePair(const GstVideoFrame& frame, int y, int thread, Fill fill) {
+  const int next = std::min(y + 1, GST_VIDEO_FRAME_HEIGHT(&frame) - 1);
+  const int width = GST_VIDEO_FRAME_WIDTH(&frame);
   const int half = (width + 1) / 2;
   const GstVideoFormat format = GST_VIDEO_FRAME_FORMAT(&frame);
   const bool isPlanar = GST_VIDEO_FRAME_N_PLANES(&frame) == 3;
-  const ColourRows target{pixels.upper,
-                          pixels.lower,
-                          width,
-                          nestri::rowOf(frame, 0, y),
-                          nestri::rowOf(frame, 0, next),
-                          nestri::rowOf(frame, 1, y / 2),
-                          isPlanar ? nestri::rowOf(frame, 2, y / 2) : nullptr,
-                          pixels.aheadBytes};
+  const ColourRows target{.widthPx = width,
+                          .upperLuma = nestri::rowOf(frame, 0, y),
+                          .lowerLuma = nestri::rowOf(frame, 0, next),
+                          .cb = nestri::rowOf(frame, 1, y / 2),
+                          .cr = isPlanar ? nestri::rowOf(frame, 2, y / 2) : nullptr};
   if (format == GST_VIDEO_FORMAT_I420)
-    return convertRows_(target);
+    return fill(y, next, thread, target);
   ColourRows rows = target;
   rows.cb = samples_.data() + static_cast<ptrdiff_t>(thread) * 4 * width;
   rows.cr = rows.cb + width;
   if (format == GST_VIDEO_FORMAT_NV12) {
-    convertRows_(rows);
+    fill(y, next, thread, rows);
     return interleave<uint8_t>(rows, half, 0, target.cb);
   }
   rows.upperLuma = rows.cr + width;
   rows.lowerLuma = rows.upperLuma + width;
-  convertRows_(rows);
+  fill(y, next, thread, rows);
   // A desktop has 8 bits. P010 keeps its 10 at the top of each sample.
   const int shift = isPlanar ? 2 : 8;
   widen(rows.upperLuma, width, shift, target.upperLuma);
@@ -121,8 +127,9 @@ void ScreenConverter::convertPair(const ColourRows& pixels, const GstVideoFrame&
   widen(rows.cr, half, shift, target.cr);
 }
 
-BufferPtr ScreenConverter::convertAll(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay) {
-  const auto& [format, first, strideBytes, widthPx, heightPx] = screen;
+template <typename Fill>
+BufferPtr ScreenConverter::makeFrame(FrameSize size, Fill fill) {
+  const auto [widthPx, heightPx] = size;
   if (!frames_ || frames_->info().width != widthPx || frames_->info().height != heightPx) {
     frames_.emplace(widthPx, heightPx, framerateFps_, format_);
     samples_.resize(static_cast<size_t>(widthPx) * 8);
@@ -132,20 +139,35 @@ BufferPtr ScreenConverter::convertAll(const ScreenPixels& screen, const std::opt
   GstVideoFrame video;
   if (!frame || gst_video_frame_map(&video, &frames_->info(), frame.get(), GST_MAP_WRITE) == FALSE)
     return nullptr;
-  const auto convertBand = [&](int firstRow, int rows, int thread) {
-    for (int y = firstRow; y < firstRow + rows; y += 2) {
-      const int next = std::min(y + 1, screen.heightPx - 1);
-      ColourRows pair{rowOf(screen, overlay, y, thread), rowOf(screen, overlay, next, thread), screen.widthPx};
-      pair.aheadBytes = 2 * static_cast<ptrdiff_t>(screen.strideBytes);
-      convertPair(pair, video, y, next, thread);
-    }
+  const auto writeBand = [&](int firstRow, int rows, int thread) {
+    for (int y = firstRow; y < firstRow + rows; y += 2)
+      writePair(video, y, thread, fill);
   };
   if (widthPx * heightPx < kTwoThreadsFromPixels)
-    convertBand(0, heightPx, 0);
+    writeBand(0, heightPx, 0);
   else
-    threads_.share(heightPx, convertBand);
+    threads_.share(heightPx, writeBand);
   gst_video_frame_unmap(&video);
   return frame;
+}
+
+BufferPtr ScreenConverter::convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay) {
+  const Viewport area = areaIn({screen.widthPx, screen.heightPx});
+  const ScreenPixels pixels = crop(screen, area);
+  const auto moved = relativeTo(area, overlay);
+  return makeFrame(area.size, [&](int y, int next, int thread, ColourRows rows) {
+    rows.upper = rowOf(pixels, moved, y, thread);
+    rows.lower = rowOf(pixels, moved, next, thread);
+    rows.aheadBytes = 2 * static_cast<ptrdiff_t>(pixels.strideBytes);
+    convertRows_(rows);
+  });
+}
+
+BufferPtr ScreenConverter::convert(const DirectFrame& frame, const Viewport& area,
+                                   const std::optional<ScreenOverlay>& overlay) {
+  const auto moved = relativeTo(area, overlay);
+  return makeFrame({frame.widthPx(), frame.heightPx()},
+                   [&](int y, int next, int, const ColourRows& rows) { copyRows(frame, moved, y, next, rows); });
 }
 
 }  // namespace nestri

@@ -4,8 +4,10 @@
 
 #include "colour_rows.h"
 #include "common/framing.h"
+#include "direct/direct_frame.h"
 #include "frame_pool.h"
 #include "native/base/two_threads.h"
+#include "screen_pixels.h"
 
 #include <cstdint>
 #include <optional>
@@ -13,24 +15,8 @@
 
 namespace nestri {
 
-/// A picture that lies somewhere; lent.
-struct ScreenPixels {
-  /// One without planes.
-  GstVideoFormat format;
-  const uint8_t* first;
-  int strideBytes;
-  int widthPx;
-  int heightPx;
-};
-
-/// What lies over it, such as a pointer: ARGB with the colours multiplied by their opacity; lent.
-struct ScreenOverlay {
-  int x;
-  int y;
-  int widthPx;
-  int heightPx;
-  const uint32_t* pixels;
-};
+/// The part of a screen in `viewport`, which must lie in it.
+ScreenPixels crop(const ScreenPixels& screen, const Viewport& viewport);
 
 class ScreenConverter {
  public:
@@ -40,17 +26,23 @@ class ScreenConverter {
 
   /// A picture without a timestamp; null where there is no memory.
   BufferPtr convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay = std::nullopt);
+  /// The same for a direct frame, which shows `area` of the overlay's screen.
+  BufferPtr convert(const DirectFrame& frame, const Viewport& area, const std::optional<ScreenOverlay>& overlay);
   /// Converts only this part from now on. It is ignored for a screen that does not contain it.
   void setViewport(const std::optional<Viewport>& viewport) { viewport_ = viewport; }
   [[nodiscard]] const std::optional<Viewport>& viewport() const { return viewport_; }
+  /// The viewport, or the whole of a screen that does not contain it.
+  [[nodiscard]] Viewport areaIn(FrameSize screen) const;
   /// Caps of the last picture.
   [[nodiscard]] GstCaps* caps() const { return frames_ ? frames_->caps() : nullptr; }
 
  private:
-  BufferPtr convertAll(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay);
+  /// `fill(y, next, thread, rows)` writes two rows of I420 to the planes of `rows`.
+  template <typename Fill>
+  BufferPtr makeFrame(FrameSize size, Fill fill);
+  template <typename Fill>
+  void writePair(const GstVideoFrame& frame, int y, int thread, Fill fill);
   const uint8_t* rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y, int thread);
-
-  void convertPair(const ColourRows& pixels, const GstVideoFrame& frame, int y, int next, int thread);
 
   const int framerateFps_;
   const std::string format_;

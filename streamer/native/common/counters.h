@@ -11,6 +11,9 @@ namespace nestri {
 
 struct Counters {
   std::atomic<uint64_t> framesCaptured{0};
+  /// Captured frames that a game has handed over directly, and whether it does so now.
+  std::atomic<uint64_t> framesDirect{0};
+  std::atomic<bool> isDirect{false};
   std::atomic<uint64_t> framesEncoded{0};
   std::atomic<uint64_t> bytesEncoded{0};
   std::atomic<uint64_t> largestFrameBytes{0};

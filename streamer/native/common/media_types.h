@@ -23,6 +23,8 @@ struct SourceOptions {
   std::string display;
   /// Render node of the GPU on which pictures stay, or empty: they come in memory of the machine.
   std::string gpu;
+  /// Where an x11 source listens for the direct frames of games, or empty.
+  std::string directSocket;
 };
 
 /// The desktop that gets the input.
@@ -151,6 +153,8 @@ struct SecondStats {
 
 struct Stats {
   uint64_t framesCaptured = 0;
+  uint64_t framesDirect = 0;
+  bool isDirect = false;
   uint64_t framesEncoded = 0;
   uint64_t bytesEncoded = 0;
   double encodeMsP50 = 0;

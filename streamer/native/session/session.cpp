@@ -334,6 +334,8 @@ Stats Session::stats() {
   const auto keyFrames = keyFrames_.counts();
   std::copy(keyFrames.begin(), keyFrames.end(), stats.keyFrames);
   stats.largestFrameBytes = counters_.largestFrameBytes.load();
+  stats.framesDirect = counters_.framesDirect.load();
+  stats.isDirect = counters_.isDirect.load();
   stats.choosesMoment = counters_.choosesMoment.load();
   stats.audioPackets = counters_.audioPackets.load();
   std::shared_ptr<GamepadClient> gamepads;

@@ -75,6 +75,35 @@ if doctest.found() and check.found() and x11.found() and xext.found()
   )
 endif
 
+gl = dependency('gl', required: false)
+if doctest.found() and gl.found() and x11.found()
+  # With sanitizers, it could not preload a library that has none.
+  direct_game = executable(
+    'direct-game',
+    'direct/game.cpp',
+    dependencies: [gl, x11],
+    override_options: ['b_sanitize=none'],
+  )
+  direct_tests = executable(
+    'direct-tests',
+    'direct/direct_test.cpp',
+    'media/main.cpp',
+    dependencies: [core, doctest],
+    cpp_args: ['-fexceptions', '-Wno-restrict'],
+  )
+  test(
+    'direct',
+    direct_tests,
+    env: {
+      'LSAN_OPTIONS': 'suppressions=' + meson.project_source_root() / shared / 'lsan.supp',
+      'NESTRI_DIRECT_GAME': direct_game.full_path(),
+      'NESTRI_DRAWING_LIBRARY': meson.project_build_root() / 'preload/libnestri-drawing.so',
+    },
+    depends: [direct_game, pads],
+    timeout: 180,
+  )
+endif
+
 if doctest.found() and x264.found()
   x264_tests = executable(
     'x264-tests',

@@ -70,6 +70,8 @@ bool X11Damage::take(const xcb_generic_event_t& event) {
   if (!isReported() || (event.response_type & 0x7F) != eventType_)
     return false;
   const auto& drawn = reinterpret_cast<const DamageEvent&>(event);
+  if (drawn.damage != id_)
+    return false;
   const bool isQuiet = level_ == kOnce;
   if (drawn.atMs - countedSinceMs_ > (isQuiet ? kQuietMs : kRectanglesWindowMs)) {
     countedSinceMs_ = drawn.atMs;
@@ -90,6 +92,21 @@ void X11Damage::clear() {
     return;
   DamageSubtractRequest subtract{.damage = id_};
   sendRequest(connection_, damageExtension, subtract, true);
+}
+
+void X11Damage::beginRecord() {
+  recordId_ = xcb_generate_id(connection_);
+  DamageCreateRequest create{.damage = recordId_, .drawable = root_, .level = kOnce};
+  sendRequest(connection_, damageExtension, create, true);
+  DamageSubtractRequest forgetWholeScreen{.damage = recordId_};
+  sendRequest(connection_, damageExtension, forgetWholeScreen, true);
+}
+
+void X11Damage::endRecord(uint32_t region) {
+  DamageSubtractRequest subtract{.damage = recordId_, .parts = region};
+  sendRequest(connection_, damageExtension, subtract, true);
+  DamageDestroyRequest destroy{.damage = recordId_};
+  sendRequest(connection_, damageExtension, destroy, true);
 }
 
 /// The server reports the whole screen as drawn at once, so no drawing is lost in between.

@@ -23,6 +23,10 @@ class X11Damage {
   /// Whether the screen shows a frame of which more parts are expected.
   [[nodiscard]] bool isIncomplete() const { return frames_.isIncomplete(); }
   void abandonFrame() { frames_.abandon(); }
+  /// Lets the server record where programs draw from now on.
+  void beginRecord();
+  /// Stores that in a region of XFIXES.
+  void endRecord(uint32_t region);
 
  private:
   void watch(uint8_t level);
@@ -31,6 +35,7 @@ class X11Damage {
   xcb_window_t root_;
   uint8_t eventType_ = 0;
   uint32_t id_ = 0;
+  uint32_t recordId_ = 0;
   uint8_t level_ = 0;
   /// Rectangles that the server has reported since that time of its clock.
   int rectangles_ = 0;

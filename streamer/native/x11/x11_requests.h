@@ -41,6 +41,21 @@ MallocPtr<Reply> ask(xcb_connection_t* connection, xcb_extension_t& extension, R
   return reply;
 }
 
+/// Keeps the server from serving other programs, until the end of its scope.
+class X11Grab {
+ public:
+  explicit X11Grab(xcb_connection_t* connection) : connection_(connection) { xcb_grab_server(connection_); }
+  ~X11Grab() {
+    xcb_ungrab_server(connection_);
+    xcb_flush(connection_);
+  }
+  X11Grab(const X11Grab&) = delete;
+  X11Grab& operator=(const X11Grab&) = delete;
+
+ private:
+  xcb_connection_t* connection_;
+};
+
 /// What the server says of an extension; null = it has none.
 const xcb_query_extension_reply_t* extensionOf(xcb_connection_t* connection, xcb_extension_t& extension);
 

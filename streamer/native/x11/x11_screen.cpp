@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "x11_screen.h"
+#include "x11_repaint.h"
 #include "x11_requests.h"
 
 #include <poll.h>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <ctime>
 #include <span>
@@ -175,15 +177,16 @@ void X11Screen::openFramebuffer(int number) {
   sendRequest(connection_, fixesExtension, hide, true);
 }
 
-bool X11Screen::wait(std::chrono::nanoseconds timeout, bool isListening) {
+bool X11Screen::wait(std::chrono::nanoseconds timeout, bool isListening, int otherSocket) {
   xcb_flush(connection_);
   // Events may have come together with an answer: then the socket is silent.
   readEvents();
   if (!hasDamage_ || !isListening) {
-    pollfd socket{xcb_get_file_descriptor(connection_), static_cast<short>(isListening ? POLLIN : 0), 0};
+    std::array sockets{pollfd{xcb_get_file_descriptor(connection_), static_cast<short>(isListening ? POLLIN : 0), 0},
+                       pollfd{otherSocket, POLLIN, 0}};
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(timeout);
     const timespec limit{seconds.count(), (timeout - seconds).count()};
-    if (ppoll(&socket, 1, &limit, nullptr) > 0 || !isListening)
+    if (ppoll(sockets.data(), sockets.size(), &limit, nullptr) > 0 || !isListening)
       readEvents();
   }
   return xcb_connection_has_error(connection_) == 0;
@@ -193,7 +196,7 @@ void X11Screen::readEvents() {
   while (const MallocPtr<xcb_generic_event_t> event{xcb_poll_for_event(connection_)}) {
     const int type = event->response_type & 0x7F;
     if (damage_.take(*event)) {
-      isDrawn_ = true;
+      isDrawn_ = isDrawnSinceMatch_ = true;
       hasDamage_ = hasDamage_ || !isIncomplete();
     } else if (type == XCB_CONFIGURE_NOTIFY) {
       const auto* configure = reinterpret_cast<const xcb_configure_notify_event_t*>(event.get());
@@ -226,35 +229,69 @@ void X11Screen::setViewport(const std::optional<Viewport>& viewport) {
 BufferPtr X11Screen::take(bool mustBeWhole) {
   damage_.clear();
   // Nobody draws while the server's own memory is read: else half of the picture could be the next one.
+  std::optional<X11Grab> grabbed;
   if (framebuffer_)
-    xcb_grab_server(connection_);
+    grabbed.emplace(connection_);
   // The events of everything that was drawn before the grab precede this answer.
   const auto pointer = askForPointer();
   readEvents();
   if (!mustBeWhole)
     damage_.abandonFrame();
   BufferPtr frame;
-  if (!isIncomplete()) {
-    if (framebuffer_ && framebuffer_->holds(widthPx_, heightPx_, bitsPerPixel_))
-      frame = convert(framebuffer_->pixels(), static_cast<size_t>(framebuffer_->strideBytes()), pointer.get());
-    else if (makeCopy() && fillCopy())
-      frame = convert(copy_->pixels(), strideBytes(), pointer.get());
-  }
-  if (framebuffer_)
-    xcb_ungrab_server(connection_);
+  if (const auto pixels = isIncomplete() ? std::nullopt : readPixels())
+    frame = converter_.convert(*pixels, drawPointer(pointer.get()));
   xcb_flush(connection_);
   isDrawn_ = !frame;
   return frame;
 }
 
-BufferPtr X11Screen::convert(const uint8_t* pixels, size_t strideBytes, const PointerReply* pointer) {
-  std::optional<ScreenOverlay> overlay;
-  if (pointer != nullptr) {
-    pointerAt_ = pointer->place();
-    pointerShape_ = pointer->shape;
-    overlay = pointer->overlay();
+std::optional<ScreenPixels> X11Screen::readPixels() {
+  if (framebuffer_ && framebuffer_->holds(widthPx_, heightPx_, bitsPerPixel_))
+    return ScreenPixels{format_, framebuffer_->pixels(), framebuffer_->strideBytes(), widthPx_, heightPx_};
+  if (makeCopy() && fillCopy())
+    return ScreenPixels{format_, copy_->pixels(), static_cast<int>(strideBytes()), widthPx_, heightPx_};
+  return std::nullopt;
+}
+
+/// Remembers the pointer as that of the last picture.
+std::optional<ScreenOverlay> X11Screen::drawPointer(const PointerReply* pointer) {
+  if (pointer == nullptr)
+    return std::nullopt;
+  pointerAt_ = pointer->place();
+  pointerShape_ = pointer->shape;
+  return pointer->overlay();
+}
+
+bool X11Screen::takesDirectFrames() const {
+  return format_ == GST_VIDEO_FORMAT_BGRx && hasPointer_ && damage_.isReported();
+}
+
+Likeness X11Screen::match(const DirectFrame& frame, const Viewport& frameArea) {
+  const X11Grab grabbed = grab();
+  damage_.clear();
+  // As in take(), this answer follows the events of all earlier drawing.
+  askForPointer();
+  readEvents();
+  const auto pixels = area() == frameArea ? readPixels() : std::nullopt;
+  const Likeness likeness = pixels ? compare(frame, crop(*pixels, frameArea)) : Likeness::different;
+  if (likeness == Likeness::same) {
+    damage_.beginRecord();
+    damage_.abandonFrame();
+    isDrawnSinceMatch_ = false;
   }
-  return converter_.convert({format_, pixels, static_cast<int>(strideBytes), widthPx_, heightPx_}, overlay);
+  return likeness;
+}
+
+BufferPtr X11Screen::take(const DirectFrame& frame) {
+  const auto pointer = askForPointer();
+  BufferPtr taken = converter_.convert(frame, area(), drawPointer(pointer.get()));
+  isDrawn_ = !taken;
+  return taken;
+}
+
+void X11Screen::repaint(const DirectFrame& frame, const Viewport& frameArea) {
+  paintUndrawn(connection_, root_, damage_, frameArea, toBgrx(frame));
+  isDrawn_ = true;
 }
 
 size_t X11Screen::strideBytes() const {

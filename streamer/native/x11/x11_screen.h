@@ -12,6 +12,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -25,8 +26,9 @@ class X11Screen {
   X11Screen(const X11Screen&) = delete;
   X11Screen& operator=(const X11Screen&) = delete;
 
-  /// Waits so long, or with `isListening` only until something is drawn. False when the server is gone.
-  bool wait(std::chrono::nanoseconds timeout, bool isListening = true);
+  /// Waits so long, or until `otherSocket` is readable, or with `isListening` until something is drawn. False when the
+  /// server is gone.
+  bool wait(std::chrono::nanoseconds timeout, bool isListening = true, int otherSocket = -1);
   /// Whether something was drawn since the last picture. A server that cannot tell is taken to draw always.
   [[nodiscard]] bool isDrawn() const { return isDrawn_ || !damage_.isReported(); }
   /// Whether a frame was completed since the last call.
@@ -43,6 +45,20 @@ class X11Screen {
   /// Caps of the last picture.
   [[nodiscard]] GstCaps* caps() const { return converter_.caps(); }
 
+  /// Whether the server can serve the methods below, which are for direct frames (x11_direct.h).
+  [[nodiscard]] bool takesDirectFrames() const;
+  /// The part of the screen that is captured.
+  [[nodiscard]] Viewport area() const { return converter_.areaIn({widthPx_, heightPx_}); }
+  /// Compares the frame with that area. After `same`, `repaint()` must follow before the next call.
+  Likeness match(const DirectFrame& frame, const Viewport& area);
+  [[nodiscard]] bool isDrawnSinceMatch() const { return isDrawnSinceMatch_; }
+  void countDirectFrame() { isDrawn_ = hasDamage_ = true; }
+  /// Takes a picture of the frame, with the pointer on it.
+  BufferPtr take(const DirectFrame& frame);
+  /// Paints the frame where nothing was drawn since the match.
+  void repaint(const DirectFrame& frame, const Viewport& area);
+  [[nodiscard]] X11Grab grab() const { return X11Grab(connection_); }
+
  private:
   struct PointerReply;
 
@@ -51,7 +67,8 @@ class X11Screen {
   void openExtensions();
   void openFramebuffer(int number);
   void readEvents();
-  BufferPtr convert(const uint8_t* pixels, size_t strideBytes, const PointerReply* pointer);
+  std::optional<ScreenPixels> readPixels();
+  std::optional<ScreenOverlay> drawPointer(const PointerReply* pointer);
   bool makeCopy();
   void share(X11Copy& copy);
   bool fillCopy();
@@ -67,6 +84,7 @@ class X11Screen {
   X11Damage damage_;
   bool isDrawn_ = true;
   bool hasDamage_ = false;
+  bool isDrawnSinceMatch_ = false;
   bool hasPointer_ = false;
   /// The server writes into memory that both have, else pictures come by the connection.
   bool isSharing_ = false;

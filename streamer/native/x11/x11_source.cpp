@@ -38,6 +38,7 @@ Result<void> X11Source::start() {
       return fail("ERR_SOURCE", "the X server's screen cannot be captured");
     }
   }
+  listenForDirectFrames();
   thread_ = std::thread([this] { run(); });
   return {};
 }
@@ -47,7 +48,26 @@ void X11Source::stop() {
   if (thread_.joinable())
     thread_.join();
   feed_.clear();
+  direct_.reset();
+  context_.counters.isDirect = false;
   screen_.reset();
+}
+
+void X11Source::listenForDirectFrames() {
+  const std::string& path = context_.options.source.directSocket;
+  if (path.empty() || !screen_->takesDirectFrames())
+    return;
+  if (auto listener = listenForGames(path))
+    direct_ = std::make_unique<X11Direct>(*screen_, std::move(*listener));
+  else
+    context_.events(WarningEvent{"x11", "frames cannot go directly: " + listener.error().message});
+}
+
+void X11Source::updateDirectFrames() {
+  if (!direct_)
+    return;
+  direct_->update(context_.timeline.now());
+  context_.counters.isDirect.store(direct_->isActive(), std::memory_order_relaxed);
 }
 
 /// Follows how often programs draw.
@@ -64,7 +84,8 @@ void X11Source::handleDamage() {
 bool X11Source::take(bool mustBeWhole) {
   // Nothing that happens later can be in the picture.
   const int64_t now = context_.timeline.now();
-  BufferPtr frame = screen_->take(mustBeWhole);
+  const bool isDirect = direct_ && direct_->isActive();
+  BufferPtr frame = isDirect ? screen_->take(direct_->newest()) : screen_->take(mustBeWhole);
   if (!frame && mustBeWhole && screen_->isIncomplete())
     return false;
   feed_.keep(pace_, now);
@@ -72,6 +93,7 @@ bool X11Source::take(bool mustBeWhole) {
   wholeByNs_.reset();
   if (!frame)
     return false;
+  context_.counters.framesDirect.fetch_add(isDirect ? 1 : 0, std::memory_order_relaxed);
   feed_.give(std::move(frame), screen_->caps(), now);
   return true;
 }
@@ -80,8 +102,9 @@ void X11Source::run() {
   const int64_t periodNs = 1'000'000'000LL / context_.options.framerateFps;
   int64_t pointerAt = context_.timeline.now();
   while (!stopping_) {
-    handleDamage();
     screen_->setViewport(context_.framing.viewport());
+    updateDirectFrames();
+    handleDamage();
     const bool isDrawn = screen_->isDrawn();
     const int64_t now = context_.timeline.now();
     int64_t dueIn = isDrawn ? pace_.dueAt() - now : std::min(pointerAt - now, feed_.repeatsIn());
@@ -93,7 +116,8 @@ void X11Source::run() {
     }
     if (isResting || dueIn > 0) {
       // Somebody may ask for a key frame meanwhile.
-      if (screen_->wait(isResting ? kWakeInterval : nanoseconds(std::min(dueIn, periodNs * 3 / 2)), isListening))
+      const nanoseconds timeout = isResting ? kWakeInterval : nanoseconds(std::min(dueIn, periodNs * 3 / 2));
+      if (screen_->wait(timeout, isListening, direct_ ? direct_->socket(isListening) : -1))
         continue;
       context_.events(ErrorEvent{"producer", "x11", "the X display " + context_.options.source.display + " is gone"});
       return;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The `x11` source: captures an X server's screen, including the pointer, whenever a whole frame is drawn.
+// The `x11` source: captures an X server's screen, including the pointer, whenever a whole frame is drawn. While
+// one game fills it, that game's direct frames may take the screen's place.
 #pragma once
 
 #include "capture/frame_feed.h"
 #include "capture/pace.h"
 #include "capture/producer.h"
+#include "x11_direct.h"
 #include "x11_screen.h"
 
 #include <atomic>
@@ -23,12 +25,15 @@ class X11Source final : public Producer {
   void stop() override;
 
  private:
+  void listenForDirectFrames();
+  void updateDirectFrames();
   void handleDamage();
   bool take(bool mustBeWhole);
   void run();
 
   const ProducerContext context_;
   std::unique_ptr<X11Screen> screen_;
+  std::unique_ptr<X11Direct> direct_;
   FrameFeed feed_;
   Pace pace_;
   /// Frames that were drawn since the last picture, before the next one was due.

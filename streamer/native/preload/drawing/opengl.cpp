@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The limiter for GLX and EGL. It takes the swap intervals over from the driver: those that draw on Xvfb ignore them,
 // and Mesa's software drivers do not offer GLX's extensions that set them (GLX_EXT_swap_control and its predecessors).
+#include "direct_glx.h"
 #include "hooks.h"
 #include "pacing.h"
 
@@ -109,6 +110,8 @@ class Swap {
     isSwapping = false;
   }
 
+  [[nodiscard]] bool isOuter() const { return isOuter_; }
+
  private:
   const bool isOuter_ = !isSwapping;
   const int64_t beganNs_ = nowNs();
@@ -142,7 +145,14 @@ const char* glxExtensions(const char* (*real)(void*, int), void* display, int sc
 
 void glxSwap(void (*real)(void*, Surface), void* display, Surface drawable) {
   const Swap swap(real, glxDriver, display, drawable);
-  real(display, drawable);
+  if (!swap.isOuter() || !sendDirectly(lastDriver.swap, display, drawable))
+    real(display, drawable);
+}
+
+template <BufferUse use>
+void glSelect(void (*real)(unsigned), unsigned buffer) {
+  selectBuffer(use, buffer);
+  real(buffer);
 }
 
 void glxSetInterval(void (*)(void*, Surface, int), void*, Surface drawable, int interval) {
@@ -205,6 +215,8 @@ const Hook openGlHooks[] = {
     {"glXSwapIntervalEXT", Wrappers<glxSetInterval>::wrap},
     {"glXSwapIntervalMESA", Wrappers<glxSetCurrentInterval>::wrap},
     {"glXSwapIntervalSGI", Wrappers<glxSetCurrentInterval>::wrap},
+    {"glReadBuffer", Wrappers<glSelect<BufferUse::read>>::wrap},
+    {"glDrawBuffer", Wrappers<glSelect<BufferUse::draw>>::wrap},
     {"eglGetProcAddress", Wrappers<eglLookUp>::wrap},
     {"eglSwapBuffers", Wrappers<eglSwap>::wrap},
     {"eglSwapInterval", Wrappers<eglSetInterval>::wrap},
@@ -235,6 +247,14 @@ EXPORT void glXQueryDrawable(void* display, Surface drawable, int attribute, int
 
 EXPORT void glXSwapBuffers(void* display, Surface drawable) {
   return Wrappers<glxSwap>::callLinked(__func__, display, drawable);
+}
+
+EXPORT void glReadBuffer(unsigned buffer) {
+  return Wrappers<glSelect<BufferUse::read>>::callLinked(__func__, buffer);
+}
+
+EXPORT void glDrawBuffer(unsigned buffer) {
+  return Wrappers<glSelect<BufferUse::draw>>::callLinked(__func__, buffer);
 }
 
 EXPORT void* eglGetProcAddress(const char* name) {

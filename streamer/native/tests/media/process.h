@@ -51,6 +51,8 @@ class Process {
     return text;
   }
 
+  void signal(int number) const { kill(pid_, number); }
+
   void stop() {
     if (pid_ <= 0)
       return;
