@@ -9,6 +9,12 @@ pads_args = [
   # At -O2, GCC leaves the loop that converts pixels scalar.
   '-ftree-vectorize',
 ]
+# Older compilers lack #embed.
+configure_file(
+  input: 'drawing/to_i420.h.in',
+  output: 'to_i420.h',
+  configuration: {'text': import('fs').read('drawing/to_i420.glsl')},
+)
 preloads = {
   # Shows the players' gamepads and /dev/uinput without privileges. It does not replace libudev, but the files and the
   # socket that libudev reads, so the version does not matter, nor how a game loads it.
@@ -19,14 +25,20 @@ preloads = {
       '..' / shared / 'input/gamepad_model.h',
     ),
   },
-  # The frame limiter, which is also a Vulkan layer, and SDL's software renderer for 2D games without a GPU.
+  # The frame limiter, which is also a Vulkan layer, direct frames, and SDL's software renderer for 2D games without a GPU.
   'nestri-drawing': {
     'sources': files(
       'drawing/frame_counts.cpp', 'drawing/hooks.cpp', 'drawing/imports.cpp', 'drawing/opengl.cpp', 'drawing/pacing.cpp',
-      'drawing/sdl.cpp', 'drawing/textures.cpp', 'drawing/vulkan.cpp',
+      'drawing/direct_glx.cpp', 'drawing/direct_sender.cpp', 'drawing/gl_converter.cpp',
+      'drawing/sdl.cpp', 'drawing/textures.cpp',
+      'drawing/vulkan/converter.cpp', 'drawing/vulkan/direct.cpp', 'drawing/vulkan/layer.cpp',
     ),
     'headers': files(
-      'drawing/frame_counts.h', 'drawing/hooks.h', 'drawing/imports.h', 'drawing/pacing.h', 'drawing/vulkan_layer_abi.h',
+      'drawing/direct_glx.h', 'drawing/direct_protocol.h', 'drawing/direct_sender.h', 'drawing/gl_converter.h',
+      'drawing/to_i420.glsl',
+      'drawing/frame_counts.h', 'drawing/hooks.h', 'drawing/imports.h', 'drawing/pacing.h',
+      'drawing/vulkan/abi.h', 'drawing/vulkan/chains.h', 'drawing/vulkan/compute_abi.h', 'drawing/vulkan/converter.h',
+      'drawing/vulkan/direct.h', 'drawing/vulkan/layer_abi.h', 'drawing/vulkan/to_i420.gen.h',
     ),
   },
   # In a pod: lets a game write the large files that it ships.
@@ -95,7 +107,7 @@ foreach name, preload : preloads
       output: 'lib' + name + '-32.so',
       command: small_compiler + pads_args + [
         '-std=c++23', '-fPIC', '-shared', '-fno-exceptions', '-fvisibility=hidden', '-o', '@OUTPUT@', '@INPUT@',
-        '-I' + meson.project_source_root(), '-I' + meson.project_source_root() / shared / '..',
+        '-I' + meson.current_build_dir(), '-I' + meson.project_source_root(), '-I' + meson.project_source_root() / shared / '..',
       ] + small_args,
       build_by_default: true,
     )

@@ -3,9 +3,9 @@
 //
 // DXVK presents on a thread of its own. If that thread slept, the game's next frame would wait for it. So the layer
 // offers VK_KHR_present_wait on every driver, and a game that uses it does its waiting there.
-#include "pacing.h"
+#include "direct.h"
+#include "preload/drawing/pacing.h"
 #include "preload/interpose.h"
-#include "vulkan_layer_abi.h"
 
 #include <pthread.h>
 #include <stdlib.h>
@@ -58,15 +58,18 @@ struct Instance {
   vk::GetProcAddr getProcAddr;
   void (*getFeatures)(void*, vk::Features*);
   Result (*getModes)(void*, Object, uint32_t*, uint32_t*);
+  DirectInstance direct;
 };
 
 struct Device {
   void* gpu;
   vk::GetProcAddr getProcAddr;
   Result (*createSwapchain)(void*, const vk::SwapchainInfo*, const void*, Object*);
+  void (*destroySwapchain)(void*, Object, const void*);
   Result (*present)(void*, const vk::PresentInfo*);
   Result (*waitIdle)(void*);
   bool driverHasIds;
+  DirectDevice direct;
 };
 
 struct Swapchain {
@@ -78,6 +81,7 @@ struct Swapchain {
     uint64_t id;
     int64_t dueNs;
   } frames[rememberedFrames];
+  DirectSwapchain direct;
 };
 
 Table<Instance> instances;
@@ -89,41 +93,6 @@ pthread_mutex_t framesMutex = PTHREAD_MUTEX_INITIALIZER;
 Object keyOf(void* handle) {
   return *static_cast<uintptr_t*>(handle);
 }
-
-template <typename Function>
-void bind(Function*& function, vk::GetProcAddr get, void* handle, const char* name) {
-  function = reinterpret_cast<Function*>(get(handle, name));
-}
-
-template <typename Wanted>
-Wanted* findIn(const Chained& head, uint32_t type) {
-  Chained* found = head.next;
-  while (found != nullptr && found->type != type)
-    found = found->next;
-  return reinterpret_cast<Wanted*>(found);
-}
-
-/// Hides a structure of the game's chain from the driver, until the end of its scope.
-class Hidden {
- public:
-  Hidden(Chained& head, uint32_t type, bool isWanted = true) : before_(&head) {
-    while (before_->next != nullptr && before_->next->type != type)
-      before_ = before_->next;
-    hidden_ = isWanted ? before_->next : nullptr;
-    if (hidden_ != nullptr)
-      before_->next = hidden_->next;
-  }
-  Hidden(const Hidden&) = delete;
-  Hidden& operator=(const Hidden&) = delete;
-  ~Hidden() {
-    if (hidden_ != nullptr)
-      before_->next = hidden_;
-  }
-
- private:
-  Chained* before_;
-  Chained* hidden_;
-};
 
 /// Returns the functions below this layer, and leaves the loader's list as the next layer expects it.
 const vk::Link* takeLink(const Chained& head, uint32_t type) {
@@ -137,16 +106,22 @@ const vk::Link* takeLink(const Chained& head, uint32_t type) {
   return link;
 }
 
-Result createInstance(const Chained* info, const void* allocator, void** handle) {
-  const vk::Link* const link = takeLink(*info, vk::LoaderInfo::kInstanceType);
+Result createInstance(const vk::InstanceInfo* wanted, const void* allocator, void** handle) {
+  const vk::Link* const link = takeLink(wanted->header, vk::LoaderInfo::kInstanceType);
   if (link == nullptr)
     return vk::kInitializationFailed;
   const vk::GetProcAddr get = link->getInstanceProcAddr;
+  Instance instance{};
+  vk::InstanceInfo info = *wanted;
+  Extensions extensions(info.extensions);
+  instance.direct.prepare(extensions);
   const Result result =
-      reinterpret_cast<decltype(&createInstance)>(get(nullptr, "vkCreateInstance"))(info, allocator, handle);
+      reinterpret_cast<decltype(&createInstance)>(get(nullptr, "vkCreateInstance"))(&info, allocator, handle);
   if (result != vk::kSuccess)
     return result;
-  Instance instance{.handle = *handle, .getProcAddr = get, .getFeatures = nullptr, .getModes = nullptr};
+  instance.handle = *handle;
+  instance.getProcAddr = get;
+  instance.direct.open(*handle, get);
   bind(instance.getFeatures, get, *handle, "vkGetPhysicalDeviceFeatures2");
   bind(instance.getModes, get, *handle, "vkGetPhysicalDeviceSurfacePresentModesKHR");
   instances.add(keyOf(*handle), instance);
@@ -187,13 +162,21 @@ Result createDevice(void* gpu, const vk::DeviceInfo* wanted, const void* allocat
   vk::DeviceInfo info = *wanted;
   const Hidden ids(info.header, vk::Feature::kPresentIdType, !device.driverHasIds);
   const Hidden wait(info.header, vk::Feature::kPresentWaitType, !driverWaits);
+  Extensions extensions(info.extensions);
+  device.direct.prepare(instance.direct, gpu, info, extensions);
+  const Hidden gameMaintenance(info.header, vk::Feature::kMaintenanceType, device.direct.isOn());
+  vk::Feature maintenance{{vk::Feature::kMaintenanceType, info.header.next}, 1};
+  if (device.direct.isOn())
+    info.header.next = &maintenance.header;
   auto* const create = link->getInstanceProcAddr(instance.handle, "vkCreateDevice");
   const Result result = reinterpret_cast<decltype(&createDevice)>(create)(gpu, &info, allocator, handle);
   if (result != vk::kSuccess)
     return result;
   bind(device.createSwapchain, device.getProcAddr, *handle, "vkCreateSwapchainKHR");
+  bind(device.destroySwapchain, device.getProcAddr, *handle, "vkDestroySwapchainKHR");
   bind(device.present, device.getProcAddr, *handle, "vkQueuePresentKHR");
   bind(device.waitIdle, device.getProcAddr, *handle, "vkQueueWaitIdle");
+  device.direct.open(*handle, device.getProcAddr);
   devices.add(keyOf(*handle), device);
   return result;
 }
@@ -221,16 +204,31 @@ Result createSwapchain(void* handle, const vk::SwapchainInfo* wanted, const void
   vk::SwapchainInfo info = *wanted;
   if (isVsync(info.mode))
     info.mode = unqueuedMode(device.gpu, info);
-  if (Swapchain* const previous = swapchains.find(info.previous))
+  if (Swapchain* const previous = swapchains.find(info.previous)) {
     __atomic_store_n(&previous->isRetired, true, __ATOMIC_RELAXED);
-  const Hidden modes(info.header, vk::SwapchainInfo::kModesType);
+    previous->direct.close();
+  }
+  DirectSwapchain direct;
+  direct.prepare(device.direct, info);
+  const Hidden modes(info.header, vk::kSwapchainModesType);
   const Result result = device.createSwapchain(handle, &info, allocator, swapchain);
-  if (result == vk::kSuccess)
-    swapchains.add(*swapchain, {isVsync(wanted->mode), false, {}});
+  if (result != vk::kSuccess)
+    return result;
+  direct.open(*swapchain);
+  swapchains.add(*swapchain, {isVsync(wanted->mode), false, {}, direct});
   return result;
 }
 
+void destroySwapchain(void* handle, Object swapchain, const void* allocator) {
+  if (Swapchain* const known = swapchains.find(swapchain))
+    known->direct.close();
+  devices.find(keyOf(handle))->destroySwapchain(handle, swapchain, allocator);
+}
+
 Result presentAtOnce(const Device& device, void* queue, vk::PresentInfo info) {
+  Swapchain* const single = info.swapchainCount == 1 ? swapchains.find(info.swapchains[0]) : nullptr;
+  if (Result result = vk::kSuccess; single != nullptr && single->direct.sendDirectly(queue, info, result))
+    return result;
   const Hidden modes(info.header, vk::PresentModes::kType);
   const Hidden ids(info.header, vk::PresentIds::kType, !device.driverHasIds);
   return device.present(queue, &info);
@@ -313,7 +311,10 @@ void* getDeviceProcAddr(void* handle, const char* name) {
     return address(getDeviceProcAddr);
   if (is("vkWaitForPresentKHR"))
     return address(waitForPresent);
-  void* const next = devices.find(keyOf(handle))->getProcAddr(handle, name);
+  const Device& device = *devices.find(keyOf(handle));
+  void* const next = device.getProcAddr(handle, name);
+  if (device.direct.isOn() && is("vkDestroySwapchainKHR"))
+    return address(destroySwapchain);
   if (next != nullptr && is("vkCreateSwapchainKHR"))
     return address(createSwapchain);
   return next != nullptr && is("vkQueuePresentKHR") ? address(present) : next;
