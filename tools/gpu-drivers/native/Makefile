@@ -9,7 +9,7 @@ NODES := build/va/libgudev-1.0.so.0 build/va/libdrm.so.2
 EGL := build/egl/libEGL.so.1 build/egl/libgbm.so.1
 
 all: build/nvidia/libcuda.so.1 build/nvidia/libnvidia-encode.so.1 build/va/test_drv_video.so $(NODES) $(EGL) build/codecs \
-  build/graphics/libGLX_nvidia.so.0
+  build/graphics/libGLX_nvidia.so.0 build/graphics/libvulkan_lvp.so
 
 build/%.o: %.cpp $(wildcard *.h) Makefile
 	mkdir -p build && $(CXX) $(CXXFLAGS) -c $< -o $@
@@ -19,6 +19,8 @@ build/nvidia/libcuda.so.1: build/cuda.o build/cuda_gl.o
 build/nvidia/libnvidia-encode.so.1: build/nvenc.o build/chip.o
 	$(LINK) -lx264 -lx265
 build/graphics/libGLX_nvidia.so.0: build/graphics.o
+	$(LINK)
+build/graphics/libvulkan_lvp.so: build/image_release.o
 	$(LINK)
 build/va/test_drv_video.so: build/va_driver.o build/chip.o
 	$(LINK) -lx264 -lx265
