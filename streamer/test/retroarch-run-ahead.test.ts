@@ -96,3 +96,25 @@ test("a game with RetroArch's own run-ahead keeps its speed when a screen report
   const fps = 1_000 / (gaps.toSorted((a, b) => a - b)[30] ?? 0)
   assert.ok(Math.abs(fps - GAME_BOY_FPS) < 2, `${fps} frames a second`)
 })
+
+test('outside a library a game takes the rate of a screen too, without run-ahead, states or other settings', async () => {
+  // With this setting RetroArch names the file of its automatic state, which a checkpoint would replace.
+  using player = playerOf({ ...SDL, savestate_auto_load: 'true' })
+  player.isInLibrary = false
+  const settings = (): string => fs.readFileSync(`${player.home}/.config/retroarch/retroarch.cfg`, 'utf8')
+  const { env } = probe.attach([], SDL_WITHOUT_SCREEN)
+  await using plain = await player.start({ options: ['--max-frames=20'], env, isPlain: true })
+  await plain.exited
+  const before = settings()
+  await using game = await player.start(probe.attach(PRESS, SDL_WITHOUT_SCREEN))
+  assert.equal(await game.checkpoints.ask(`screen ${Math.round(1e9 / 60.25)} 0`), 'done')
+  const follows = (): boolean => probe.frames.length > PRESS.length && probe.frames.at(-1)?.sampleRate !== 0
+  await waitFor(follows, { what: "the screen's rate", ...SOON })
+  assert.ok(Math.abs((probe.frames.at(-1)?.sampleRate ?? 0) / 32_768 - 60.25 / GAME_BOY_FPS) < 1e-4)
+  assert.equal(lagOf(probe.frames, PRESS), 1)
+  assert.equal(await game.checkpoints.ask('checkpoint'), 'skipped')
+  game.child.signal('SIGTERM')
+  await game.exited
+  assert.deepEqual([player.find('*.state*'), player.warnings], ['', []])
+  assert.equal(settings(), before)
+})

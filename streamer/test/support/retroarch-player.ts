@@ -39,6 +39,8 @@ export class Player implements Disposable {
   core = 'gambatte'
   /** As for a found ROM. */
   variables: Record<string, string> = { RETROARCH_RUN_AHEAD: '1' }
+  /** False as in a hand-written room. */
+  isInLibrary = true
   readonly warnings: string[] = []
   readonly #gamepadEnv = { LD_PRELOAD: installGamepadLibrary(join(this.#root.path, 'lib')) }
 
@@ -63,10 +65,16 @@ export class Player implements Disposable {
     return { boots: (bytes.readUInt8(0) + 1) % 256, mark: bytes.readUInt8(1), position: bytes.readUInt16LE(2) }
   }
 
-  /** Starts a session as a runner does. */
-  async start({ options = [] as string[], env = {}, preload = '' } = {}) {
+  /** Starts a session as a runner does. `isPlain` leaves our libraries out. */
+  async start({ options = [] as string[], env = {}, preload = '', isPlain = false } = {}) {
     const session = { game: 'quest', room: crypto.randomUUID(), fresh: false, copiedBy: 'runner' } as const
-    const gameEnv = { HOME: this.home, PATH: '/usr/bin', ...sessionEnv(session), ...this.variables, ...env }
+    const gameEnv = {
+      HOME: this.home,
+      PATH: '/usr/bin',
+      ...(this.isInLibrary && sessionEnv(session)),
+      ...this.variables,
+      ...env,
+    }
     const warn = (message: string) => void this.warnings.push(message)
     await using launch = await prepareLaunch({
       settings: {
@@ -84,7 +92,7 @@ export class Player implements Disposable {
     const [checkpoints, answers, ended] = [new Checkpoints(warn), [] as string[], new AbortController()]
     const [command = '', ...args] = launch.command
     const onStdout = (line: string) => void (checkpoints.takeAnswer(line) && answers.push(line))
-    const whole = launch.env(gameEnv)
+    const whole: Record<string, string> = isPlain ? gameEnv : launch.env(gameEnv)
     const LD_PRELOAD = [preload, whole['LD_PRELOAD']].filter(Boolean).join(':')
     const child = spawnChild({ name: 'retroarch', command, args, env: { ...whole, LD_PRELOAD }, onStdout })
     checkpoints.start((line) => child.writeLine(line), ended.signal)

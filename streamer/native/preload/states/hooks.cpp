@@ -8,6 +8,7 @@
 #include "preload/interpose.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -19,9 +20,13 @@ constexpr const char* kStateSuffix = ".state.auto";
 constexpr const char* kBatterySaveSuffix = ".srm";
 
 bool isRetroArch = false;
+/// False in a room without automatic states. RetroArch then writes its files as it would without this library, and no
+/// job runs, because jobs wait for the state's path.
+bool keepsStates = false;
 
 [[gnu::constructor]] void start() {
   isRetroArch = strcmp(program_invocation_short_name, "retroarch") == 0;
+  keepsStates = isRetroArch && getenv("NESTRI_PACING_ONLY") == nullptr;
   if (isRetroArch)
     serveRunner();
 }
@@ -45,7 +50,7 @@ Dlsym nextDlsym() {
 /// RetroArch truncates these files and then writes them, so a kill would leave half of one. Null for any other file.
 FILE* openSave(const char* path, const char* mode) {
   // A core that writes such a file during a job would wait for the thread that waits for the job.
-  if (!isRetroArch || isInJob() || strcmp(mode, "wb") != 0)
+  if (!keepsStates || isInJob() || strcmp(mode, "wb") != 0)
     return nullptr;
   if (endsWith(path, kBatterySaveSuffix))
     return openBuffered(path, commitBatterySave);
@@ -53,7 +58,7 @@ FILE* openSave(const char* path, const char* mode) {
 }
 
 int noteStat(const char* path, int result) {
-  if (isRetroArch && endsWith(path, kStateSuffix))
+  if (keepsStates && endsWith(path, kStateSuffix))
     setStatePath(path, result == 0);
   return result;
 }

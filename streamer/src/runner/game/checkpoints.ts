@@ -27,11 +27,16 @@ export class Checkpoints {
     this.#warn = warn
   }
 
-  /** Writes checkpoints regularly until `ended` aborts. `send` writes a line to the game's standard input. */
+  /** Connects, and writes checkpoints regularly until `ended` aborts. */
   start(send: (line: string) => boolean, ended: AbortSignal): void {
+    this.connect(send, ended)
+    this.#schedule(FIRST_CHECKPOINT_MS)
+  }
+
+  /** Lets `ask` reach the library until `ended` aborts. `send` writes a line to the game's standard input. */
+  connect(send: (line: string) => boolean, ended: AbortSignal): void {
     if (ended.aborted) return
     this.#send = send
-    this.#schedule(FIRST_CHECKPOINT_MS)
     const stop = (): void => {
       this.#send = undefined
       clearTimeout(this.#timer)

@@ -19,7 +19,7 @@ import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, RunningStep, Step, StepEnd } from '../steps/step.ts'
 import type { StepChange } from '../steps/step-change.ts'
 import { installerEnd } from '../windows/installer-end.ts'
-import { followsScreen } from '../launcher/retroarch/timing.ts'
+import { followsScreen, PACING_ONLY_VARIABLE } from '../launcher/retroarch/timing.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { prepareDoom } from './doom-gamepad.ts'
 import type { GameLog } from './game-log.ts'
@@ -56,7 +56,7 @@ export interface GameOptions {
   pauser?: GamePauser | undefined
   /** Gets the game, if that has checkpoints. */
   emulatorRequests?: EmulatorRequests
-  /** Likewise, if the game may follow the player's screen. */
+  /** Gets the game, if that may follow the player's screen. */
   gameClock?: EmulatorClock
   /** Told when the game is asked to quit, and when it had to be killed. */
   onChange: (change: StepChange) => void
@@ -100,10 +100,7 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   const output = new GameOutput(wrapper !== undefined, () =>
     onChange({ step: 'game', state: 'starting', reason: PREPARING_WINDOWS }),
   )
-  // Named, so that the terminal shows its warnings.
-  const checkpoints = options.hasCheckpoints
-    ? new Checkpoints((text) => log.child({ name: 'retroarch' }).warn(text))
-    : undefined
+  const checkpoints = statesLibraryOf(options, env)
   const running = startProcesses({
     programs: [
       {
@@ -123,7 +120,9 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
       if (wineProblem !== undefined) throw wineProblem
       processes.adopt(children)
       wasReady = true
-      checkpoints?.start((line) => children[0]?.writeLine(line) === true, signal)
+      const send = (line: string): boolean => children[0]?.writeLine(line) === true
+      if (options.hasCheckpoints) checkpoints?.start(send, signal)
+      else checkpoints?.connect(send, signal)
       handOver(options, { processes, checkpoints, env }, signal)
       return {}
     },
@@ -146,6 +145,13 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   return { ...running, ended }
 }
 
+/** The connection to RetroArch's states library, if the game has that. */
+function statesLibraryOf({ hasCheckpoints, log }: GameOptions, env: Variables): Checkpoints | undefined {
+  if (hasCheckpoints !== true && !(PACING_ONLY_VARIABLE in env)) return undefined
+  // Named, so that the terminal shows its warnings.
+  return new Checkpoints((text) => log.child({ name: 'retroarch' }).warn(text))
+}
+
 async function firstWindow(screen: Screen, env: Variables, signal: AbortSignal): Promise<void> {
   await (env[INSTALLING_VARIABLE] === '1' ? installerWindowShown(env, signal) : windowShown(screen, signal))
 }
@@ -159,13 +165,14 @@ function prepareWineFolder(env: Variables, log: Logger): void {
 
 /** Gives a game that is ready to those who control it, until `ended` aborts. */
 function handOver(
-  { pauser, emulatorRequests, gameClock, onWindowCheck }: GameOptions,
+  { command, hasCheckpoints, pauser, emulatorRequests, gameClock, onWindowCheck }: GameOptions,
   { processes, checkpoints, env }: { processes: Pausable; checkpoints: Checkpoints | undefined; env: Variables },
   ended: AbortSignal,
 ): void {
-  if (checkpoints) emulatorRequests?.setEmulator(new Emulator(checkpoints.ask.bind(checkpoints), env), ended)
-  if (checkpoints && followsScreen(env)) gameClock?.setEmulator(checkpoints.ask.bind(checkpoints), ended)
-  pauser?.setGame(checkpoints ? withCheckpoints(processes, checkpoints) : processes, ended)
+  const keepsStates = checkpoints !== undefined && hasCheckpoints === true
+  if (keepsStates) emulatorRequests?.setEmulator(new Emulator(checkpoints.ask.bind(checkpoints), env), ended)
+  if (checkpoints && followsScreen(env, command)) gameClock?.setEmulator(checkpoints.ask.bind(checkpoints), ended)
+  pauser?.setGame(keepsStates ? withCheckpoints(processes, checkpoints) : processes, ended)
   void checkWindows(env, onWindowCheck, ended)
 }
 

@@ -60,6 +60,7 @@ function needsOrdinaryDesktop({ settings, env }: RunnerConfig): boolean {
   }
 }
 
-function runs(command: readonly string[], program: string): boolean {
+/** Whether a command starts `program`, directly or through a wrapper such as `env`. */
+export function runs(command: readonly string[], program: string): boolean {
   return command.some((word) => basename(word) === program)
 }

@@ -15,6 +15,7 @@ import { probeSandbox } from '../../system/sandbox-probe.ts'
 import { gameStart } from '../home/working-directory.ts'
 import { startBus } from './bus.ts'
 import { appIndex, withFlatpakGamepads } from './flatpak.ts'
+import { runs } from './game-video.ts'
 import { provideLocales } from './locale.ts'
 import { linkBios } from './retroarch/bios.ts'
 import { RetroArchConfig } from './retroarch/config-file.ts'
@@ -26,7 +27,7 @@ import { romOfCommand } from './retroarch/roms.ts'
 import { separateSaves } from './retroarch/saves.ts'
 import { withPlainSheets } from './retroarch/sheets.ts'
 import { dropStaleStates, hasAutomaticStates } from './retroarch/states.ts'
-import { timingEnv } from './retroarch/timing.ts'
+import { pacingOnlyEnv, timingEnv } from './retroarch/timing.ts'
 import { needsNoOpenGl } from './retroarch/video.ts'
 import { sharedFolders, withSharedFolders } from './shared-folders.ts'
 import { acceptSteamLicense, requireNoOtherSteam } from './steam.ts'
@@ -90,7 +91,7 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
   const ofFlavor: FlavorLaunch =
     flavor === 'retroarch'
       ? await retroArchLaunch(options, gameFolder)
-      : { command: launchCommand, beforeStart: () => undefined, hasCheckpoints: false, env: (game) => game }
+      : { command: launchCommand, beforeStart: () => undefined, hasCheckpoints: false, env: withPacing(options) }
   const locales = await orWarn(warn, 'the game may not get its language', () => provideLocales(gameEnv, folder))
   const env = (game: Variables): Variables => ofFlavor.env({ ...game, ...locales })
   await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareFlatpakRetroArch(launchCommand, home))
@@ -125,10 +126,8 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
   }
 }
 
-async function retroArchLaunch(
-  { settings, gameEnv: env, gamepadEnv, warn }: LauncherOptions,
-  gameFolder: string,
-): Promise<FlavorLaunch> {
+async function retroArchLaunch(options: LauncherOptions, gameFolder: string): Promise<FlavorLaunch> {
+  const { settings, gameEnv: env, gamepadEnv, warn } = options
   const { launchCommand: command, libraryFolder } = settings
   const [romFolder, cwd] = [gameFolder || libraryFolder, gameFolder || (env['HOME'] ?? '')]
   await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareRetroArch(env, romFolder, command))
@@ -141,8 +140,7 @@ async function retroArchLaunch(
   const sorted = (await orWarn(warn, consequence, () => separateSaves(saves))) ?? command
   await orWarn(warn, 'RetroArch may miss the save of a single disc', () => adoptDiscSave(env, command, sorted))
   const hasStates = await orWarn(warn, 'a crash may lose progress', () => hasAutomaticStates(env, command))
-  // Our libraries are installed together with that of the gamepads.
-  const hasCheckpoints = hasStates === true && 'LD_PRELOAD' in gamepadEnv && hasStatesLibrary()
+  const hasCheckpoints = hasStates === true && canLoadStatesLibrary(gamepadEnv)
   if (hasStates && !hasCheckpoints)
     warn(`a crash may lose progress: ${STATES_LIBRARY} is not built, or cannot be loaded`)
   const playsByAlsa = settings.audioCaptureMethod === 'alsa'
@@ -159,8 +157,20 @@ async function retroArchLaunch(
     hasCheckpoints,
     // A game that restarts in its room may do so with a video driver that the player has chosen meanwhile.
     needsNoOpenGl: settings.onExit === 'end' && needsNoOpenGl(env, command),
-    env: (game) => (hasCheckpoints ? withStatesLibrary({ ...game, ...timing }, gamepadEnv) : game),
+    env: hasCheckpoints ? (game) => withStatesLibrary({ ...game, ...timing }, gamepadEnv) : withPacing(options),
   }
+}
+
+/** Gives a RetroArch without checkpoints the states library, only to pace its frames. Other games stay as they are. */
+function withPacing({ settings, gameEnv, gamepadEnv }: LauncherOptions): Launch['env'] {
+  if (!runs(settings.launchCommand, 'retroarch') || !canLoadStatesLibrary(gamepadEnv)) return (game) => game
+  const pacing = pacingOnlyEnv(gameEnv, settings.audioCaptureMethod === 'alsa')
+  return (game) => withStatesLibrary({ ...game, ...pacing }, gamepadEnv)
+}
+
+/** Our libraries are installed together with that of the gamepads. */
+function canLoadStatesLibrary(gamepadEnv: Variables): boolean {
+  return 'LD_PRELOAD' in gamepadEnv && hasStatesLibrary()
 }
 
 /** Gives RetroArch or its Flatpak sheets that it can read, and a multitap for the room's seats. */

@@ -49,9 +49,11 @@ test("a room's own sound buffer stays", (t) => {
 })
 
 test("a game follows the screen only on RetroArch's own timer, and unless the host has switched that off", (t) => {
-  assert.ok(followsScreen(aHome(t, OWN_TIMER)))
-  assert.ok(!followsScreen(aHome(t, { ...OWN_TIMER, video_vsync: 'true' })))
-  assert.ok(!followsScreen(aHome(t, OWN_TIMER, 'video_vsync = "true"')))
+  const command = ['retroarch']
+  assert.ok(followsScreen(aHome(t, OWN_TIMER), command))
+  assert.ok(!followsScreen(aHome(t, OWN_TIMER), [...command, '--appendconfig', 'own.cfg']))
+  assert.ok(!followsScreen(aHome(t, { ...OWN_TIMER, video_vsync: 'true' }), command))
+  assert.ok(!followsScreen(aHome(t, OWN_TIMER, 'video_vsync = "true"'), command))
   for (const value of ['0', 'off'])
-    assert.ok(!followsScreen({ ...aHome(t, OWN_TIMER), RETROARCH_FOLLOW_SCREEN: value }))
+    assert.ok(!followsScreen({ ...aHome(t, OWN_TIMER), RETROARCH_FOLLOW_SCREEN: value }, command))
 })

@@ -18,9 +18,11 @@ const OWN_TIMER = { vrr_runloop_enable: 'true', video_vsync: 'false' }
 const MAX_OVERRIDES = 200
 /** The library hands a whole frame of sound on at once. With the usual 20 ms, a busy machine then loses speed. */
 const SOUND_BUFFER = { PULSE_LATENCY_MSEC: '40' }
+/** Tells the states library to pace the frames, and to leave saves and states to RetroArch. */
+export const PACING_ONLY_VARIABLE = 'NESTRI_PACING_ONLY'
 
 /**
- * The variables that a RetroArch with the states library gets.
+ * The variables that a RetroArch with checkpoints gets.
  * @param env of the game, without desktop and sound
  * @param playsByAlsa such a room's programs are silent with a small sound buffer
  * @throws {Error} if the settings cannot be read
@@ -29,18 +31,29 @@ export function timingEnv(env: Variables, command: readonly string[], playsByAls
   const { core, romIndex = -1 } = readCommand(command)
   const isWanted = readBoolean(env[RUN_AHEAD_VARIABLE]) === true && canRunAhead(core, command[romIndex] ?? '')
   return {
-    ...(!playsByAlsa && !('PULSE_LATENCY_MSEC' in env) && SOUND_BUFFER),
+    ...soundBuffer(env, playsByAlsa),
     ...(isWanted && !hasOwnRunAhead(new RetroArchConfig(env)) && { NESTRI_RUN_AHEAD: '1' }),
   }
 }
 
+/** As `timingEnv`, for a RetroArch without checkpoints. It gets no run-ahead. */
+export function pacingOnlyEnv(env: Variables, playsByAlsa: boolean): Variables {
+  return { ...soundBuffer(env, playsByAlsa), [PACING_ONLY_VARIABLE]: '1' }
+}
+
+function soundBuffer(env: Variables, playsByAlsa: boolean): Variables {
+  return playsByAlsa || 'PULSE_LATENCY_MSEC' in env ? {} : SOUND_BUFFER
+}
+
 /** Whether a RetroArch that has started may follow the player's screen. False if its settings cannot be read. */
-export function followsScreen(env: Variables): boolean {
+export function followsScreen(env: Variables, command: readonly string[]): boolean {
   try {
     const config = new RetroArchConfig(env)
     const hasOwnTimer = Object.entries(OWN_TIMER).every(([key, value]) => config.get(key) === value)
     const isWanted = readBoolean(env[FOLLOW_SCREEN_VARIABLE]) !== false
-    return isWanted && hasOwnTimer && !isOverridden(config, Object.keys(OWN_TIMER))
+    return (
+      isWanted && hasOwnTimer && !readCommand(command).hasOwnConfig && !isOverridden(config, Object.keys(OWN_TIMER))
+    )
   } catch {
     return false
   }
