@@ -83,7 +83,8 @@ uint32_t Pattern::colourOf(int quarter) const {
 
 void Pattern::awaitNextFrame() {
   constexpr useconds_t kFrameUs = 33'000;
+  constexpr useconds_t kQuickFrameUs = 10'000;
   if (frames_++ == 0)
     dprintf(STDOUT_FILENO, "\nplaying\n");
-  usleep(kFrameUs);
+  usleep(isQuick_ ? kQuickFrameUs : kFrameUs);
 }

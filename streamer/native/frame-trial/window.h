@@ -53,7 +53,7 @@ class Window {
 /// streamer/src/doctor/test-picture.ts looks for them.
 class Pattern {
  public:
-  /// The last quarter changes each second, or with `isQuick` at each frame.
+  /// The last quarter changes each second, or with `isQuick` at each frame, and frames come faster.
   explicit Pattern(bool isQuick) : isQuick_(isQuick) {}
 
   /// As 0xRRGGBB. Quarters count from the top left, row by row.

@@ -38,6 +38,9 @@ export function cardFailures(report: CardReport): string[] {
     ...(problem === '' ? [] : [`the room does not play: ${problem}`]),
     ...paths,
     ...steps,
+    ...(drawing?.direct ?? [])
+      .filter((trial) => trial.problem !== '')
+      .map((trial) => `direct frames of ${trial.api} games fail their trial: ${trial.problem}`),
     ...(hasFallback ? [`rooms fall back to ${drawing.desktop}, because ${drawing.problem}`] : []),
     ...missedFrames(machine).map((frame) => `${gameKindOf(frame)} games do not reach the GPU: ${frame.detail}`),
     ...(verdict?.isInconclusive ? ['the trial is incomplete: the CPU was busy, or no encoder session was free'] : []),
@@ -75,11 +78,12 @@ export function formatCardReport(report: CardReport): string {
 function roomLines({ encoder, frames, problem }: RoomTrial): string[] {
   const played = problem === '' ? `pass  ${frames} decoded frames in a row show the game in motion` : `FAIL  ${problem}`
   if (encoder === undefined) return [played]
-  const { name, type, codec, h264Profile, copies, renderer } = encoder
+  const { name, type, codec, h264Profile, copies, directFrames, renderer } = encoder
+  const path = copies?.length === 0 ? 'with zero copy' : 'from copied frames'
   return [
     played,
     `drawn by ${renderer === 'software' ? 'the CPU' : renderer}`,
-    `encoded by ${name} (${type}) as ${formatOfCodec(codec, h264Profile)}, ${copies?.length === 0 ? 'with zero copy' : 'from copied frames'}`,
+    `encoded by ${name} (${type}) as ${formatOfCodec(codec, h264Profile)}, ${directFrames ? 'with frames directly from the game' : path}`,
   ]
 }
 

@@ -369,3 +369,10 @@ test('an encoder whose frames could not be timed is not said to take 0.0 ms', ()
   const encoders = [{ ...encoder('svtav1enc'), encodeMs: 0 }]
   assert.match(reportOf(machine({ encoders })), /svtav1enc {2}works, but delivers its frames too late to time/)
 })
+
+test('the doctor says for each API whether its frames go directly to the encoder', () => {
+  const direct = [{ api: 'OpenGL', problem: '' } as const, { api: 'Vulkan', problem: 'the video is wrong' } as const]
+  const taken = { desktop: 'Xvfb with offload', renderer: 'L4', problem: '', frames: [], direct }
+  const report = reportOf(machine({ room: { ...ROOM, taken } }))
+  assert.match(report, /directly to the encoder\n {2}pass {2}OpenGL\n {2}note {2}Vulkan .*: the video is wrong\n/)
+})

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the doctor prints for a person. Pure.
 
-import { type GameFrame, gameKindOf } from '@nestri/protocol'
+import { type DirectTrial, type GameFrame, gameKindOf } from '@nestri/protocol'
 import { formatGpu } from '../gpu/choose-gpu.ts'
 import { builtWithoutEncoder, findingsOf, lacksNvidiaDrm, missedFrames } from './findings.ts'
 import { limitFindings } from './launcher-limits.ts'
@@ -24,7 +24,7 @@ export function reportOf(info: MachineInfo): string {
 /** What was found, without advice. */
 export function factSections(info: MachineInfo): string[] {
   const { nvidia, room } = info
-  const frames = room?.taken?.frames ?? []
+  const { frames = [], direct = [] } = room?.taken ?? {}
   return [
     section('Machine', [
       `${info.system}, Linux ${info.kernel}${info.isContainer ? ', in a container' : ''}`,
@@ -48,6 +48,7 @@ export function factSections(info: MachineInfo): string[] {
             frames.map((frame) => frameLine(frame, info)),
           ),
         ]),
+    ...(direct.length === 0 ? [] : [section('Frames, handed directly to the encoder', direct.map(directLine))]),
     ...(info.vulkan.length === 0 ? [] : [section('Vulkan', info.vulkan)]),
     section('Encoders', encoderLines(info)),
   ]
@@ -56,6 +57,12 @@ export function factSections(info: MachineInfo): string[] {
 function frameLine(frame: GameFrame, info: MachineInfo): string {
   const outcome = frame.onGpu ? 'pass' : missedFrames(info).includes(frame) ? 'FAIL' : 'note'
   return `${outcome}  ${gameKindOf(frame).padEnd('32-bit OpenGL'.length)}  ${frame.detail}`
+}
+
+function directLine({ api, problem }: DirectTrial): string {
+  return problem === ''
+    ? `pass  ${api}`
+    : `note  ${api} games show their frames through Xvfb, which is slower: ${problem}`
 }
 
 export function section(title: string, lines: readonly string[]): string {

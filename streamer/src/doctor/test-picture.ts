@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Judges the decoded video of the doctor's game (native/frame-trial/opengl.cpp). Pure.
+// Judges the decoded video of the game that the doctor and the trial of direct frames play (native/frame-trial/window.h).
 
+import { readFile } from 'node:fs/promises'
 import { DECODED_SIDE_PX } from '../encoder/decoders.ts'
 
 type Colour = readonly [number, number, number]
 
-/** The game changes its picture once a second, so this takes some seconds. */
+/** The doctor's game changes its picture once a second, so this takes some seconds. */
 const NEEDED_CHANGES = 4
 const FRAME_BYTES = 3 * DECODED_SIDE_PX ** 2
 /** In 8-bit levels. Far more than an encoder blurs, and less than any other of the colours. */
@@ -29,19 +30,28 @@ export interface JudgedVideo {
   frames: number
   /** Empty if those show the game in motion. */
   problem: string
+  /** Whether any frame was black or wrong. */
+  hasWrongFrame: boolean
 }
 
-/** @param video the frames that `withDecodedCopy` has written so far */
+/** Judges the frames that `withDecodedCopy` has written to `file` so far, without the first `skipped` ones. */
+export async function judgeVideoFile(file: string, skipped = 0): Promise<JudgedVideo> {
+  const video = await readFile(file).catch(() => new Uint8Array())
+  return judgeVideo(video.subarray(skipped * FRAME_BYTES))
+}
+
+/** Pure. */
 export function judgeVideo(video: Uint8Array): JudgedVideo {
   const pictures = Array.from({ length: Math.floor(video.length / FRAME_BYTES) }, (_, index) =>
     pictureOf(video.subarray(index * FRAME_BYTES)),
   )
   const right = pictures.slice(pictures.findLastIndex((name) => name === 'black' || name === 'wrong') + 1)
   const changes = right.filter((name, index) => index > 0 && name !== right[index - 1]).length
-  if (changes >= NEEDED_CHANGES) return { frames: right.length, problem: '' }
+  const seen = { frames: right.length, hasWrongFrame: right.length < pictures.length }
+  if (changes >= NEEDED_CHANGES) return { ...seen, problem: '' }
   const last = pictures.at(-1)
   const problem = right.length > 0 ? 'the video stands still' : last ? `the video is ${last}` : 'no frame was decoded'
-  return { frames: right.length, problem }
+  return { ...seen, problem }
 }
 
 function pictureOf(frame: Uint8Array): string {

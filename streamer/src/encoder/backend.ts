@@ -4,7 +4,15 @@
 
 import { CommandError, type Failure } from '@nestri/native'
 import type { StreamStats } from '@nestri/protocol'
-import type { Capabilities, CommandBody, EncoderEvent, ProbedEncoder, SessionRequest, Started } from './contract.ts'
+import type {
+  Capabilities,
+  CommandBody,
+  DirectState,
+  EncoderEvent,
+  ProbedEncoder,
+  SessionRequest,
+  Started,
+} from './contract.ts'
 import type { Loopbacks } from './loopbacks.ts'
 import type { SecondEncoder } from './second-encoder.ts'
 
@@ -36,6 +44,7 @@ export interface EncoderBackend extends AsyncDisposable {
   restartEncoder: (overlap: boolean) => Promise<void>
   /** Figures of the last second. */
   stats: () => StreamStats
+  directState: () => DirectState
 }
 
 /** Where a backend tells what happens. */

@@ -120,6 +120,8 @@ const command = v.variant('type', [
   v.object({ type: v.literal('restart-encoder'), id, overlap: v.exactOptional(v.boolean()) }),
   /** Result: StreamStats. */
   v.object({ type: v.literal('stats'), id }),
+  /** For the card's trial, which cannot wait for the next second's stats. Result: DirectState. */
+  v.object({ type: v.literal('direct-state'), id }),
   /** Ends the session and the process. */
   v.object({ type: v.literal('stop'), id }),
 ])
@@ -149,6 +151,14 @@ export const startedResult = v.object({
   liveBitrate: v.picklist(['smooth', 'key-frame']),
 })
 export type Started = v.InferOutput<typeof startedResult>
+
+/** Result of `direct-state`. */
+export const directStateResult = v.object({
+  /** Whether the game hands its frames directly to the encoder now. */
+  isDirect: v.boolean(),
+  framesEncoded: count,
+})
+export type DirectState = v.InferOutput<typeof directStateResult>
 
 /** The probe result of one encoder with one memory path. */
 const probedEncoder = v.object({

@@ -12,7 +12,7 @@ import type { Candidate, Registry } from '../pipeline/choose.ts'
 import { describeAudio, describeEncoder, describeSession } from '../pipeline/describe.ts'
 import { fitSize } from '../pipeline/fit-size.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
-import type { Capabilities, ProbedEncoder, SessionRequest, Started } from './contract.ts'
+import type { Capabilities, DirectState, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 import { ENCODERS } from '../pipeline/encoders.ts'
 import { type BackendEvents, type CommandOf, type EncoderBackend, notStarted } from './backend.ts'
 import { describeDecoder, withDecodedCopy } from './decoders.ts'
@@ -244,6 +244,11 @@ export class GstreamerBackend implements EncoderBackend {
   stats(): StreamStats {
     if (this.#running === undefined) notStarted()
     return this.#running.stats
+  }
+
+  directState(): DirectState {
+    const { isDirect, framesEncoded } = this.#session().stats()
+    return { isDirect, framesEncoded }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -60,5 +60,7 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return await backend.restartEncoder(command.overlap === true)
     case 'stats':
       return backend.stats()
+    case 'direct-state':
+      return backend.directState()
   }
 }

@@ -43,6 +43,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     setKeyboardLayout: notStarted,
     restartEncoder: async () => notStarted(),
     stats: notStarted,
+    directState: notStarted,
     [Symbol.asyncDispose]: async () => {},
   }
 }

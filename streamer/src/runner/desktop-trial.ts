@@ -4,9 +4,9 @@
 import { tmpdir } from 'node:os'
 import { ExitError, runApp } from '@nestri/runtime'
 import type { DesktopTrial } from '../doctor/machine-info.ts'
-import { capabilitiesConfig } from '../stream/config.ts'
-import { chooseAttempt, tryDesktop, tryDesktops } from './desktop/drawing-trial.ts'
-import { serviceEnv } from './environments.ts'
+import { capabilitiesConfig, WITHOUT_RELAY } from '../stream/config.ts'
+import { chooseAttempt, type DrawingTrialOptions, tryDesktop, tryDesktops } from './desktop/drawing-trial.ts'
+import { hostEnv, serviceEnv } from './environments.ts'
 import { makePrivateFolder } from './private-folder.ts'
 import { chooseDesktop, drawingOf } from './room-desktop.ts'
 
@@ -16,8 +16,15 @@ export async function runDesktopTrial(): Promise<void> {
     const { settings, encoderEnv } = capabilitiesConfig()
     const chosen = await chooseDesktop(settings, encoderEnv, log)
     const { path: folder } = stack.use(await makePrivateFolder(undefined, tmpdir))
-    const env = serviceEnv(encoderEnv, { runId: `doctor-${process.pid}`, folder }, 'desktop')
-    const options = { folder, env, onDisplay: (): void => undefined, log, signal }
+    const mark = { runId: `doctor-${process.pid}`, folder }
+    const options: DrawingTrialOptions = {
+      folder,
+      env: serviceEnv(encoderEnv, mark, 'desktop'),
+      hostEnv: (offers) => hostEnv({ ...encoderEnv, ...WITHOUT_RELAY }, mark, offers),
+      onDisplay: () => undefined,
+      log,
+      signal,
+    }
     const attempts = await tryDesktops(chosen.kinds, options)
     if (attempts === undefined) throw new ExitError(1, 'The CPU is too busy.')
     const best = attempts[0] ?? (await tryDesktop(chosen.kinds[0] ?? { kind: 'xvfb' }, options))

@@ -97,6 +97,7 @@ async function tryDrawing(
   const attempts = await tryDesktops(chosen.kinds, {
     folder,
     env: serviceEnv(env, mark, 'desktop'),
+    hostEnv: (offers) => hostEnv(env, mark, offers),
     onDisplay,
     log,
     signal,
@@ -118,6 +119,9 @@ function report(verdict: GpuVerdict, log: App['log']): void {
   const { drawing, trials, isInconclusive } = verdict
   if (drawing?.problem && drawing.renderer !== 'software')
     log.warn(`the card draws on ${drawing.desktop}, because ${drawing.problem}`)
+  for (const { api, problem } of drawing?.direct ?? []) {
+    if (problem !== '') log.warn(`direct frames of ${api} games failed their trial: ${problem}`)
+  }
   for (const { format, zeroCopy, problem } of trials) {
     if (problem !== '') log.warn(`${format}${zeroCopy ? ' with zero copy' : ''} failed its trial: ${problem}`)
   }

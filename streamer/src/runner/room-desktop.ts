@@ -3,7 +3,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { DIRECT_APIS, NestriError } from '@nestri/protocol'
+import { NestriError } from '@nestri/protocol'
 import type { DirectApi, Environment, GameFrame, StreamSettings } from '@nestri/protocol'
 import { findProgram } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
@@ -106,7 +106,7 @@ export interface Drawing {
   zeroCopyObstacle?: string
   /** For the game alone; see `gameDriverEnv`. */
   driverEnv: Offers
-  /** The APIs whose games may hand their frames directly to the encoder. */
+  /** The APIs whose games may hand their frames directly to the encoder, because they have passed that trial. */
   directApis: readonly DirectApi[]
 }
 
@@ -118,7 +118,7 @@ export function drawingOf(chosen: ChosenDesktop, renderer: string, ofDesktop?: s
   return {
     renderer,
     driverEnv: gameDriverEnv(kind),
-    directApis: kind?.kind === 'xvfb' && renderer !== 'software' ? DIRECT_APIS : [],
+    directApis: (kind?.trial?.direct ?? []).filter(({ problem }) => problem === '').map(({ api }) => api),
     ...(renderer === 'software' && reason !== '' && { rendererReason: reason.slice(0, MAX_REASON_CHARS) }),
     ...(drawing.length > 0 && { drawing }),
     ...(obstacle && { zeroCopyObstacle: obstacle }),

@@ -2,12 +2,12 @@
 // `--try-room`, for the doctor: runs the room of its environment, with the card's trial, desktop, game, capture and encoder.
 // A decoder takes the place of relay and player, because a runner's image has neither. Prints the result as JSON.
 
-import { mkdtempDisposable, readFile } from 'node:fs/promises'
+import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Logger, logFailure, messageOf, pause, runApp, standardOutput, untilAborted } from '@nestri/runtime'
 import type { RoomTrial } from '../doctor/play-room.ts'
-import { judgeVideo } from '../doctor/test-picture.ts'
+import { judgeVideoFile } from '../doctor/test-picture.ts'
 import type { StreamerConfig } from '../stream/config.ts'
 import { EncoderKeeper } from '../stream/encoder-keeper.ts'
 import { NO_FAILURES } from '../stream/failed-encoders.ts'
@@ -86,6 +86,8 @@ function openKeeper(
     onEvent: (event) => {
       if (event.type === 'encoder-refused') end(event.message)
       if (event.type === 'encoder-ended') end(`the encoder has ended: ${event.reason}`)
+      if (event.type === 'encoder-event' && event.event.type === 'stats' && event.event.stats.isDirect === true)
+        trial.encoder &&= { ...trial.encoder, directFrames: true }
       if (event.type !== 'encoder-started') return
       trial.encoder = event.started.encoder
       screen?.watch(sendFraming)
@@ -99,7 +101,7 @@ function openKeeper(
 async function watch({ trial, end, video }: Progress, signal: AbortSignal): Promise<void> {
   const endsAtMs = performance.now() + PLAY_MS
   for (; !signal.aborted; await pause(POLL_MS, signal)) {
-    const { frames, problem } = judgeVideo(await readFile(video).catch(() => new Uint8Array()))
+    const { frames, problem } = await judgeVideoFile(video)
     trial.frames = frames
     if (problem === '' || performance.now() > endsAtMs) return end(problem)
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type GpuVerdict, parseVerdicts } from '@nestri/protocol'
+import { DIRECT_APIS, type GpuVerdict, parseVerdicts } from '@nestri/protocol'
 import { terminationMessageOf } from './verdict-message.ts'
 
 test("the worst verdict fits into the kubelet's limit, and still excludes the same encoders", () => {
@@ -28,7 +28,9 @@ test("the worst verdict fits into the kubelet's limit, and still excludes the sa
     onGpu: false,
     detail: 'y'.repeat(100),
   }))
-  const drawing = { desktop: 'labwc with OpenGL ES', renderer: 'NVIDIA GeForce RTX 4090/PCIe/SSE2', problem, frames }
+  const direct = DIRECT_APIS.map((api) => ({ api, problem }))
+  const renderer = 'NVIDIA GeForce RTX 4090/PCIe/SSE2'
+  const drawing = { desktop: 'labwc with OpenGL ES', renderer, problem, frames, direct }
   const verdict: GpuVerdict = { key: 'k'.repeat(32), card: problem, atUnixMs: Date.now(), trials, drawing }
   const message = terminationMessageOf(verdict)
   assert.ok(Buffer.byteLength(message) <= 4096, `${message.length} bytes`)

@@ -5,7 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { fromStreamerEnv, type GpuVerdict, stillHolds, type StreamSettings, VERDICT_REVISION } from '@nestri/protocol'
+import { fromStreamerEnv, holdsForMs, stillHolds, TOO_BUSY, VERDICT_REVISION } from '@nestri/protocol'
+import type { DrawingTrial, GpuVerdict, StreamSettings } from '@nestri/protocol'
 import { createLogger } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import { deadlinesFor } from './deadlines.ts'
@@ -125,6 +126,25 @@ test('a card whose desktops have all failed is tried again after minutes', () =>
     [100.1, 100.2].map((hours) => stillHolds({ ...verdictWith('', ''), drawing }, hours * HOUR_MS)),
     [true, false],
   )
+})
+
+const OFFLOAD = { desktop: 'Xvfb with offload', offload: 'GLX offload', renderer: 'L4', problem: '', frames: [] }
+
+test('a verdict that an older operator has stripped of its trial of direct frames does not count', async () => {
+  const known = (drawing: DrawingTrial) => [{ ...verdictWith(verdictKey(optionsOf()), ''), drawing }]
+  await assert.rejects(findVerdict({ ...optionsOf(), known: known(OFFLOAD) }), /a trial began/)
+  assert.ok(await findVerdict({ ...optionsOf(), known: known({ ...OFFLOAD, direct: [] }) }))
+})
+
+test('failed direct frames are tried again after a day, and at once if the machine was too busy', async () => {
+  const holdsAfter = async (problem: string) => {
+    const run = async (): Promise<DrawingTrial> => ({ ...OFFLOAD, direct: [{ api: 'OpenGL', problem }] })
+    const desktops = { names: [OFFLOAD.desktop], run }
+    const verdict = await findVerdict({ ...optionsOf({ videoEncoderType: 'software' }), desktops, onTrial: () => {} })
+    return holdsForMs({ ...(verdict ?? assert.fail()), withoutEncoder: 'it has none' })
+  }
+  const problems = ['', 'the video is wrong', TOO_BUSY]
+  assert.deepEqual(await Promise.all(problems.map(holdsAfter)), [Infinity, 24 * HOUR_MS, 0])
 })
 
 test('an inconclusive verdict is not remembered, and one that excludes a path holds for a day', () => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the verdict on a room's card: a remembered one, or else that of a new trial.
 
-import { MAX_TRIAL_MS, stillHolds, VERDICT_REVISION } from '@nestri/protocol'
+import { MAX_TRIAL_MS, stillHolds, TOO_BUSY, VERDICT_REVISION } from '@nestri/protocol'
 import type { DrawingTrial, GpuVerdict } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
 import { canOpenDevice, findNvidiaDriver, listGpus, WITHOUT_NVENC } from '../gpu/inventory.ts'
@@ -39,12 +39,14 @@ export async function findVerdict(options: VerdictOptions): Promise<GpuVerdict |
   const { known, justMade = [], desktops } = options
   if (!mayEncodeInHardware(options) && desktops === undefined) return undefined
   const key = verdictKey(options)
-  const usable = [
-    ...justMade,
-    ...known.filter((verdict) => verdict.revision === VERDICT_REVISION && stillHolds(verdict, Date.now())),
-  ]
+  const usable = [...justMade, ...known.filter((verdict) => isComplete(verdict) && stillHolds(verdict, Date.now()))]
   const fits = (verdict: GpuVerdict): boolean => verdict.key === key
   return usable.find(fits) ?? (await options.awaitShared?.(key))?.find(fits) ?? (await tryCard(key, options))
+}
+
+/** An older operator passes a verdict on without the fields that it does not know. */
+function isComplete({ revision, drawing }: GpuVerdict): boolean {
+  return revision === VERDICT_REVISION && (drawing?.offload === undefined || drawing.direct !== undefined)
 }
 
 async function tryCard(key: string, options: VerdictOptions): Promise<GpuVerdict> {
@@ -67,8 +69,12 @@ async function tryCard(key: string, options: VerdictOptions): Promise<GpuVerdict
     trials,
     ...(drawing && { drawing }),
     ...(withoutEncoder && { withoutEncoder }),
-    ...((isInconclusive || (desktops !== undefined && drawing === undefined)) && { isInconclusive: true }),
+    ...((isInconclusive || (desktops !== undefined && wasTooBusy(drawing))) && { isInconclusive: true }),
   }
+}
+
+function wasTooBusy(drawing: DrawingTrial | undefined): boolean {
+  return drawing === undefined || (drawing.direct ?? []).some(({ problem }) => problem === TOO_BUSY)
 }
 
 async function tryEncoders(options: TrialOptions): Promise<Encoders> {

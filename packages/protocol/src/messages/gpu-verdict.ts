@@ -48,6 +48,16 @@ export function gameKindOf({ api, bits }: { api: string; bits: number }): string
 export const DIRECT_APIS = ['OpenGL', 'Vulkan'] as const
 export type DirectApi = (typeof DIRECT_APIS)[number]
 
+/** Whether the direct frames of a game with this API were decoded right. */
+const directTrial = v.object({
+  api: v.picklist(DIRECT_APIS),
+  /** Why it failed; empty if it passed. */
+  problem: text,
+})
+export type DirectTrial = v.InferOutput<typeof directTrial>
+/** The problem of a trial of direct frames that could not tell. It makes the verdict inconclusive. */
+export const TOO_BUSY = 'the machine was too busy'
+
 /** The desktop on which rooms start. */
 const drawingTrial = v.object({
   /** Such as `labwc with Vulkan`. */
@@ -61,6 +71,8 @@ const drawingTrial = v.object({
   frames: gameFrames,
   /** What games get in place of a driver that did not draw its frame, such as `Vulkan on the CPU`. */
   substitutes: v.exactOptional(v.pipe(v.array(shortText), v.maxLength(4))),
+  /** With `offload`: one for each of those APIs that the card draws. An operator of 0.4.0 drops this field. */
+  direct: v.exactOptional(v.pipe(v.array(directTrial), v.maxLength(DIRECT_APIS.length))),
 })
 export type DrawingTrial = v.InferOutput<typeof drawingTrial>
 
@@ -136,6 +148,7 @@ export function holdsForMs({ trials, drawing, withoutEncoder, isInconclusive }: 
   if (isInconclusive) return 0
   if (drawing?.renderer === 'software') return drawing.problem === '' ? FAILURE_HOLDS_MS : CPU_DRAWING_HOLDS_MS
   if (drawing?.problem || drawing?.substitutes !== undefined) return FAILURE_HOLDS_MS
+  if (drawing?.direct?.some(({ problem }) => problem !== '')) return FAILURE_HOLDS_MS
   const encodes = trials.length > 0 && trials.every(({ problem, excluded }) => problem === '' && excluded === undefined)
   return encodes || withoutEncoder !== undefined ? Number.POSITIVE_INFINITY : FAILURE_HOLDS_MS
 }

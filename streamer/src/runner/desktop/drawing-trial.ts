@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The drawing part of a card's trial. It starts each of a room's desktops that would use the card, and draws frames on it
-// as games do, until those of OpenGL reach the card.
+// as games do, until those of OpenGL reach the card. On Xvfb it also tries direct frames.
 
-import { type DrawingTrial, type GameFrame, MAX_TRIAL_MS } from '@nestri/protocol'
+import { type DrawingTrial, type Environment, type GameFrame, MAX_TRIAL_MS } from '@nestri/protocol'
 import { markedProcesses, untilAborted } from '@nestri/runtime'
 import { tryGameDrivers } from '../../gpu/game-drivers.ts'
 import { HANG_LIMITS, tryGameFrames } from '../../gpu/game-frames.ts'
@@ -11,8 +11,10 @@ import { offloadMethodOf } from '../../gpu/offload.ts'
 import { ASK_DOCTOR } from '../../gpu/unused-gpu.ts'
 import { SharedScreen } from '../../stream/shared-screen.ts'
 import { unlessHung } from '../../system/hang-watch.ts'
+import type { Offers } from '../steps/step.ts'
 import { desktopFailure, desktopStep } from './desktop.ts'
 import { type DesktopKind, desktopName, usesCard } from './desktop-kinds.ts'
+import { tryDirectFrames } from './direct-trial.ts'
 import type { DesktopOptions } from './options.ts'
 
 const SIZE = { widthPx: 640, heightPx: 360 }
@@ -22,6 +24,8 @@ const MAX_TEXT_CHARS = 500
 const DEADLINE_PASSED = /^the start of \w+ took longer/
 
 export interface DrawingTrialOptions extends Pick<DesktopOptions, 'folder' | 'env' | 'onDisplay' | 'log'> {
+  /** The environment of a streamer on a desktop with these variables. */
+  hostEnv: (offers: Offers) => Environment
   signal: AbortSignal
 }
 
@@ -104,16 +108,23 @@ export async function tryDesktop(
     if (kind.kind === 'xvfb' && offload === undefined) return { desktop, ...own, frames: [], failure: '' }
     // Drivers read settings from HOME, and a game can write the room's.
     const gameEnv = { ...env, ...offers, HOME: folder }
-    const isNvidia = kind.kind === 'xvfb' || kind.gpu?.vendor === 'nvidia'
-    const drivers = await tryGameDrivers(
-      async (substitutes, apis) => await tryGameFrames({ ...gameEnv, ...substitutes }, apis, signal),
-      (frame) => (isNvidia ? missingNvidiaPart(frame, gameEnv, kind.kind) : undefined),
-    )
-    return { desktop, ...(offload && { offload }), ...drawnBy(drivers.frames, own), ...drivers, failure: '' }
+    const drawn = tryDrivers(kind, gameEnv, signal)
+    const place = { folder, size: SIZE, gameEnv, hostEnv: options.hostEnv(offers), log: options.log, signal }
+    const onXvfb = offload && { offload, direct: await tryDirectFrames(drawn, place) }
+    const drivers = await drawn
+    return { desktop, ...onXvfb, ...drawnBy(drivers.frames, own), ...drivers, failure: '' }
   } finally {
     await stop(step.graceMs)
     await ended
   }
+}
+
+async function tryDrivers(kind: DesktopKind, gameEnv: Offers, signal: AbortSignal): ReturnType<typeof tryGameDrivers> {
+  const isNvidia = kind.kind === 'xvfb' || kind.gpu?.vendor === 'nvidia'
+  return await tryGameDrivers(
+    async (substitutes, apis) => await tryGameFrames({ ...gameEnv, ...substitutes }, apis, signal),
+    (frame) => (isNvidia ? missingNvidiaPart(frame, gameEnv, kind.kind) : undefined),
+  )
 }
 
 /** Most games use OpenGL in 64 bits. Without its library, the desktop's own answer counts. */

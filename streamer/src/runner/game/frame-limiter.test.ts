@@ -46,6 +46,7 @@ test('only the given APIs get the socket for direct frames, and the room can swi
   const direct = (env: Record<string, string>) => [env['NESTRI_DIRECT_OPENGL'], env['NESTRI_DIRECT_VULKAN']]
   assert.deepEqual(direct(envOf({})), [undefined, undefined])
   assert.match(direct(envOf({}, {}, false, ['OpenGL'])).join(), /^\/.*\/\.root\/d,$/)
+  assert.equal(direct(envOf({ DISABLE_NESTRI_DIRECT_FRAMES: '1' }, {}, false, ['OpenGL', 'Vulkan'])).join(), ',')
   const switchedOff = envOf({ NESTRI_DIRECT_OPENGL: 'off' }, {}, false, ['OpenGL', 'Vulkan'])
   assert.match(direct(switchedOff).join(), /^off,\/.*\/\.root\/d$/)
 })

@@ -69,6 +69,8 @@ export class FrameLimiter implements Disposable {
     { isDrawnByCpu, directApis }: LimitedDrawing,
   ): Variables {
     const refreshHz = refreshHzOf(settings)
+    // A room's spec cannot set names that begin with NESTRI_.
+    const apis = game['DISABLE_NESTRI_DIRECT_FRAMES'] === '1' ? [] : directApis
     return {
       NESTRI_VSYNC_HZ: String(refreshHz),
       NESTRI_MAX_FPS: String(settings.maxGameFps < 0 ? Math.max(HIGHEST_OWN_FPS, refreshHz) : settings.maxGameFps),
@@ -78,7 +80,7 @@ export class FrameLimiter implements Disposable {
       ...(isDrawnByCpu && { NESTRI_CPU_DRAWS: '1' }),
       // Otherwise SDL shows even a plain window surface through OpenGL. On Wayland it has no other way.
       ...(isDrawnByCpu && game['WAYLAND_DISPLAY'] === undefined && { SDL_FRAMEBUFFER_ACCELERATION: '0' }),
-      ...Object.fromEntries(directApis.map((api) => [`NESTRI_DIRECT_${api.toUpperCase()}`, this.directSocket])),
+      ...Object.fromEntries(apis.map((api) => [`NESTRI_DIRECT_${api.toUpperCase()}`, this.directSocket])),
       ...game,
       LD_PRELOAD: this.#preload(game),
       XDG_DATA_DIRS: `${game['XDG_DATA_DIRS'] || DEFAULT_DATA_DIRS}:${this.#dataFolder}`,
