@@ -16,7 +16,7 @@ import { gapsBetween, glassToGlassMs, ingestMbps } from './latency/samples.ts'
 import { measureWindow, type Window } from './latency/window.ts'
 import { readOptions, wants } from './options.ts'
 import { SELKIES } from './peers/pair-rows.ts'
-import { compareRooms, ROOM_PEERS } from './peers/rooms.ts'
+import { compareRooms, ROOM_PARTS } from './peers/rooms.ts'
 import type { Row } from './report.ts'
 import { percentiles } from './stats.ts'
 import { buildNativePrograms } from './support/native-programs.ts'
@@ -33,9 +33,9 @@ const STEPS_PER_START = 3
 const BETWEEN_PLIS_MS = 700
 
 const DEFAULTS = process.argv.some((word) => word.startsWith('--peer'))
-  ? { starts: 8, seconds: 3, warmUpSeconds: 3 }
+  ? { starts: 8, seconds: 3, warmUpSeconds: 3, peerParts: ROOM_PARTS }
   : { starts: 3, seconds: 30, warmUpSeconds: 20 }
-const options = readOptions('latency', PARTS, DEFAULTS, process.argv.slice(2), ROOM_PEERS)
+const options = readOptions('latency', PARTS, DEFAULTS, process.argv.slice(2), [SELKIES])
 /** CPU of programs that are not ours above which a window's results are unreliable, in percent of a core. */
 const BUSY_PERCENT = 25
 /** A quick run makes fewer samples of everything. */
@@ -143,8 +143,6 @@ async function measureAlone(save: (rows: Row[]) => Promise<void>): Promise<Row[]
   return latencyRows(measured)
 }
 
-const comparison = options.peers.includes(SELKIES) ? 'rooms' : 'releases'
 if (options.native) await runBench('viewers', options, async (save) => await compareViewers(options, save))
-else if (options.peers.length > 0)
-  await runBench(comparison, options, async (save) => await compareRooms(options, save))
+else if (options.peers.length > 0) await runBench('rooms', options, async (save) => await compareRooms(options, save))
 else await runBench('latency', options, measureAlone)

@@ -33,6 +33,8 @@ export interface Defaults {
   starts: number
   seconds: number
   warmUpSeconds: number
+  /** What `--only` takes together with `--peer`; undefined = they exclude each other. */
+  peerParts?: readonly string[]
 }
 
 const USAGE = `  --json FILE    write the report to FILE
@@ -60,7 +62,7 @@ export function readOptions(
       : `  --peer NAME    compare only with ${peers.join(' or ')}; may be repeated\n  --viewers N    with --peer: viewers of each server\n`
   const viewerUsage = bench === 'latency' ? '  --viewer native  compare only nestri view with Chromium\n' : ''
   const driverUsage = bench === 'lines' ? '  --driver CARD  encode on the test driver of nvidia, amd or intel\n' : ''
-  const usage = `usage: npm run bench:${bench} -- [options]\n${USAGE}${peerUsage}${viewerUsage}${driverUsage}parts: ${parts.join(', ')}\n`
+  const usage = `usage: npm run bench:${bench} -- [options]\n${USAGE}${peerUsage}${viewerUsage}${driverUsage}parts: ${(defaults.peerParts ?? parts).join(', ')}\n`
   try {
     const options = parseOptions(parts, defaults, argv, peers)
     if (options !== 'help' && options.native && viewerUsage === '')
@@ -105,9 +107,8 @@ export function parseOptions(
   const starts = count('starts', values.starts, base.starts, 1)
   const seconds = count('seconds', values.seconds, base.seconds, 1)
   const warmUpSeconds = count('warmup', values.warmup, base.warmUpSeconds, 0)
-  const only = chosen('only', values.only?.split(',') ?? [], parts)
   const peers = chosen('peer', values.peer, knownPeers)
-  if (peers.length > 0 && only.length > 0) throw new RangeError('--peer and --only exclude each other')
+  const only = partsOf(values.only, peers.length > 0 ? defaults.peerParts : parts)
   if (peers.length === 0 && values.viewers !== undefined) throw new RangeError('--viewers belongs to --peer')
   const viewers = values.viewers === undefined ? undefined : count('viewers', values.viewers, 0, 1)
   const native = nativeOf(values.viewer, [...only, ...peers])
@@ -133,6 +134,12 @@ export function parseOptions(
     ...native,
     ...(driver && { driver }),
   }
+}
+
+function partsOf(text: string | undefined, known: readonly string[] | undefined): string[] {
+  if (text === undefined) return []
+  if (known === undefined) throw new RangeError('--peer and --only exclude each other')
+  return chosen('only', text.split(','), known)
 }
 
 function nativeOf(names: readonly string[], others: readonly string[]): Pick<BenchOptions, 'native'> {

@@ -9,7 +9,7 @@ import { BENCH_TEXTS, HEADLINES } from './bench-texts.ts'
 import { parseNotes, renderPage, renderPlots, renderReadme, type Sources } from './markdown.ts'
 import { parseReport, type Report } from './report.ts'
 import { withSizingTable } from './sessions/sizing.ts'
-import { isOneRecording, withPerformance } from './support/front-page.ts'
+import { FRONT_SECTIONS, isOneRecording, withPerformance } from './support/front-page.ts'
 
 /** Where the committed reports are. */
 export const RESULTS: string = fileURLToPath(new URL('../results/', import.meta.url))
@@ -46,10 +46,13 @@ export async function render(): Promise<Map<string, string>> {
   const sessions = reports.find(({ bench }) => bench === 'sessions')?.rows ?? []
   const [choosing, front] = [join(DOCS, 'choosing.md'), join(DOCS, '../README.md')]
   files.set(choosing, withSizingTable(await readFile(choosing, 'utf8'), sessions))
-  const template = sources(dirname(front)).notes.get('front page') ?? ''
-  // The README says that its figures are one recording, so it keeps them until `npm run bench -- --readme` has run.
-  if (isOneRecording(template, reports))
-    files.set(front, withPerformance(await readFile(front, 'utf8'), template, reports))
+  let page = await readFile(front, 'utf8')
+  for (const [note, heading] of Object.entries(FRONT_SECTIONS)) {
+    const template = sources(dirname(front)).notes.get(note) ?? ''
+    // A section says that its figures are one recording, so it keeps them until all have been recorded again.
+    if (isOneRecording(template, reports)) page = withPerformance(page, template, reports, heading)
+  }
+  files.set(front, page)
   return files
 }
 

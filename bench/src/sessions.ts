@@ -1,24 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench:sessions`: what whole sessions of real games cost, show and sound like, beside a release.
+// `npm run bench:sessions`: what whole sessions of real games cost, show and sound like.
 
-import { type RelayHost, setUpRelease } from '@nestri/e2e'
 import { readOptions, wants } from './options.ts'
 import { type Row, valueRow } from './report.ts'
 import { measureDensity } from './sessions/density.ts'
 import { measureDoom, measureExamples, measureRom, measureVsync } from './sessions/games.ts'
 import { measureQuality, recordClip } from './sessions/quality.ts'
-import { type Pair, playedRows, qualityRows, RELEASE, sessionRows, vsyncRow } from './sessions/rows.ts'
+import { playedRows, qualityRows, sessionRows, vsyncRow } from './sessions/rows.ts'
 import { measureSound, soundRows } from './sessions/sound.ts'
-import { rootOf } from './support/checkout.ts'
 import { progress, runBench } from './support/run-bench.ts'
 
 const PARTS: Readonly<Record<string, () => Promise<Row[]>>> = {
-  doom: async () => sessionRows('doom', await inTurns(async (host) => await measureDoom(rootOf(host), options))),
-  rom: async () => sessionRows('rom', await inTurns(async (host) => await measureRom(rootOf(host), options))),
+  doom: async () => sessionRows('doom', await repeat(async () => await measureDoom(options))),
+  rom: async () => sessionRows('rom', await repeat(async () => await measureRom(options))),
   vsync: async () => [vsyncRow(await repeat(measureVsync))],
   quality: async () => {
     await using clip = await recordClip()
-    return qualityRows(await inTurns(async (host) => await measureQuality(clip, host)))
+    return qualityRows(await repeat(async () => await measureQuality(clip)))
   },
   sound: async () => soundRows(await repeat(async () => await measureSound())),
   density: async () => [valueRow({ name: 'roms-per-core', unit: '' }, [await measureDensity(options)])],
@@ -27,30 +25,14 @@ const PARTS: Readonly<Record<string, () => Promise<Row[]>>> = {
 
 const DEFAULTS = { starts: 3, seconds: 4, warmUpSeconds: 2 }
 const options = readOptions('sessions', Object.keys(PARTS), DEFAULTS, process.argv.slice(2))
-let releaseHost: RelayHost | undefined
 
-/** Sets the release up when a part first needs it. */
-function release(): RelayHost {
-  releaseHost ??= setUpRelease(RELEASE, 'start')
-  return releaseHost
-}
-
-async function repeat<T>(measure: (run: number) => Promise<T>): Promise<T[]> {
+async function repeat<T>(measure: () => Promise<T>): Promise<T[]> {
   const runs: T[] = []
   for (let run = 1; run <= options.starts; run++) {
     progress(`run ${run} of ${options.starts}`)
-    runs.push(await measure(run))
+    runs.push(await measure())
   }
   return runs
-}
-
-/** The order alternates, so that a machine that gets slower favours neither side. */
-async function inTurns<T>(measure: (host?: RelayHost) => Promise<T>): Promise<Pair<T>[]> {
-  const host = release()
-  return await repeat(async (run) => {
-    const early = run % 2 === 0 ? await measure(host) : undefined
-    return { ours: await measure(), released: early ?? (await measure(host)) }
-  })
 }
 
 await runBench('sessions', options, async (save) => {

@@ -41,7 +41,6 @@ const RUNNER_IMAGES = ['roms', 'windows', 'launcher', 'steam', 'heroic', 'lutris
 /** The modes that `npm run bench` leaves out. */
 const COMPARISONS = [
   ['latency', '--peer', 'selkies'],
-  ['latency', '--peer', 'eb24aa4d'],
   ['latency', '--viewer', 'native'],
   ['lines', '--peer', 'selkies'],
   ['fanout', '--peer', 'janus', '--peer', 'livekit'],

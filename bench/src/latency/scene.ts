@@ -2,7 +2,16 @@
 // Everything that runs during one start of the latency bench: relay, runner with desktop and clock program, Chromium
 // with the player's page, the tap on loopback.
 
-import { openBrowser, openPage, openRelay, openRunner, type Program, type Relay, X11_CLOCK } from '@nestri/e2e'
+import {
+  BAR_CLOCK,
+  openBrowser,
+  openPage,
+  openRelay,
+  openRunner,
+  type Program,
+  type Relay,
+  X11_CLOCK,
+} from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
 import { listProcesses, type ProcessInfo, processTree } from '../processes.ts'
@@ -72,9 +81,10 @@ export interface RunnerParts {
 /** Sorts the process tree of a runner. Pure. */
 export function runnerParts(tree: readonly ProcessInfo[]): RunnerParts {
   // setpriv becomes the program that it starts: no process of it stays.
-  const isXServer = ({ command }: ProcessInfo): boolean => /(^|\/)(Xvfb|openbox)\b/.test(command.split(' ')[0] ?? '')
+  const isXServer = ({ command }: ProcessInfo): boolean =>
+    /(^|\/)(Xvfb|openbox|labwc|Xwayland)\b/.test(command.split(' ')[0] ?? '')
   const isGame = ({ command }: ProcessInfo): boolean =>
-    command.startsWith(X11_CLOCK) || command.startsWith('/usr/games/')
+    [X11_CLOCK, BAR_CLOCK, '/usr/games/'].some((path) => command.startsWith(path))
   return {
     runner: tree.filter((process) => !isXServer(process) && !isGame(process)),
     xServer: tree.filter(isXServer),

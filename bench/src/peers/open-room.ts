@@ -26,6 +26,18 @@ export interface Work {
   address?: string
   /** For a system that has other transports too. */
   isWebRtc?: boolean
+  /** The machine's card draws and encodes, as far as it has one that can. */
+  usesCard?: boolean
 }
 
 export type OpenRoom = (work: Work) => Promise<Room>
+
+/** A room finds its card through these, and the tests' environment lacks them. */
+const DRIVER_VARIABLE = /^(LD_LIBRARY_PATH|GST_REGISTRY_1_0|(LIBVA|VK|__EGL)_\w+)$/
+
+/** The bench's own variables that name the machine's drivers, if the work uses the card. */
+export function driverEnv({ usesCard = false }: Pick<Work, 'usesCard'>): Record<string, string> {
+  // oxlint-disable-next-line node/no-process-env -- the bench measures the machine's own drivers
+  const all = usesCard ? (Object.entries(process.env) as [string, string][]) : []
+  return Object.fromEntries(all.filter(([name]) => DRIVER_VARIABLE.test(name)))
+}

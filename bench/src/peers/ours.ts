@@ -5,9 +5,11 @@ import { openRelay } from '@nestri/e2e'
 import type { RelayHost } from '@nestri/e2e'
 import { treeOf } from '../latency/scene.ts'
 import { openRunnerOf } from '../support/checkout.ts'
-import type { Room, Work } from './open-room.ts'
+import { driverEnv, type Room, type Work } from './open-room.ts'
 
 const ROOM = 'ours'
+/** As in a room that asks for a GPU. */
+const ON_CARD = { NESTRI_CAPTURE: 'auto', VIDEO_ENCODER_TYPE: 'hardware', AUTO_ZERO_COPY: 'true' }
 
 /** @param release from `setUpRelease` */
 export async function openOurs(work: Work, release?: RelayHost): Promise<Room> {
@@ -23,6 +25,8 @@ export async function openOurs(work: Work, release?: RelayHost): Promise<Room> {
     FRAMERATE: String(framerateFps),
     VIDEO_BITRATE: String(bitrateKbps),
     VIDEO_BITRATE_MAX: String(bitrateKbps),
+    ...(work.usesCard && ON_CARD),
+    ...driverEnv(work),
   }
   const runner = stack.use(await openRunnerOf(release, relay, ROOM, settings))
   const linkOf = async (role: 'player' | 'spectator'): Promise<string> =>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// One turn of a comparison: Chromium plays the test scene or Doom in a room of any system.
+// One turn of a comparison: Chromium plays the test scene, Doom or an OpenGL game in a room of any system.
 
+import { readdirSync, readlinkSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
-import { X11_CLOCK } from '@nestri/e2e'
+import { BAR_CLOCK, readBarClock, X11_CLOCK } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
-import { measureGamepads } from '../latency/gamepads.ts'
 import { measureJoins } from '../latency/joins.ts'
 import { startRecording, takeRecording } from '../latency/page-reader.ts'
 import type { PresentedFrame } from '../latency/page-reader.ts'
@@ -27,10 +27,16 @@ const DOOM: Work = {
     -iwad /usr/share/games/doom/freedoom1.wad -config /dev/null -extraconfig /dev/null -window -geometry 800x600
     -warp 1 1 -nomonsters -nosound -nomouse`.split(/\s+/),
 }
+const OPENGL: Work = {
+  size: { widthPx: 1920, heightPx: 1080 },
+  framerateFps: 60,
+  bitrateKbps: 6_000,
+  game: [BAR_CLOCK, 'free', '59'],
+  usesCard: true,
+}
 const FIRST_FRAME_MS = 60_000
 const POINTER = { x: 400, y: 400 }
 const JOINS = 2
-const GAMEPAD_PRESSES = 50
 /** Longer than a key takes to show, plus a random part that fits no frame rate. */
 const BETWEEN_KEYS_MS = { least: 90, random: 60 }
 
@@ -44,7 +50,7 @@ export type Figures = Readonly<Record<string, number | number[]>>
 
 export type Turn = (open: OpenRoom, browser: Browser, times: RoomTimes) => Promise<Figures>
 
-/** The test scene, beside another system. */
+/** The test scene. */
 export const playScene: Turn = async (open, browser, times) => {
   await using room = await open(SCENE)
   await using page = await openPlayer(browser, room, times)
@@ -63,19 +69,6 @@ export const playScene: Turn = async (open, browser, times) => {
   }
 }
 
-/** The test scene, beside a release. */
-export const playWithGamepad: Turn = async (open, browser, times) => {
-  await using room = await open(SCENE)
-  await using page = await openPlayer(browser, room, times)
-  const { frames, cpu } = await watch(page, room, times)
-  return {
-    'glass-to-glass': glassToGlassMs(frames),
-    'pad-to-game': await measureGamepads(page, room.processes(), GAMEPAD_PRESSES),
-    join: await measureJoins(browser, room.spectatorLink, JOINS),
-    cpu,
-  }
-}
-
 /** The player turns on the spot, and then switches the map on and off. The map is black where the view is not. */
 export const playDoom: Turn = async (open, browser, times) => {
   await using room = await open(DOOM)
@@ -91,13 +84,41 @@ export const playDoom: Turn = async (open, browser, times) => {
   return { 'input-to-photon doom': delaysMs.filter(Number.isFinite), 'cpu doom': cpu }
 }
 
-export async function openPlayer(browser: Browser, { link }: Room, { warmUpSeconds }: RoomTimes): Promise<Page> {
+/** An OpenGL game at 1080p. Reading its frames costs the page CPU time, so that has a window of its own. */
+export const playOpenGl: Turn = async (open, browser, times) => {
+  await using room = await open(OPENGL)
+  await using page = await openPlayer(browser, room, times, false)
+  const cpu = await measureCpu(room, times)
+  const { agesMs, keysMs } = await readBarClock(page, times.seconds * 1_000, true)
+  const parts = runnerParts(room.processes())
+  return {
+    'glass-to-glass 1080p': agesMs,
+    'input-to-photon 1080p': keysMs,
+    'shown 1080p': agesMs.length / times.seconds,
+    'cpu 1080p': cpu.server,
+    'cpu 1080p with game': cpu.server + cpu.game,
+    'memory 1080p': memoryMib(parts.runner),
+    'on-card 1080p': parts.game.some(hasCardOpen) ? 100 : 0,
+  }
+}
+
+function hasCardOpen({ pid }: ProcessInfo): boolean {
+  const files = readdirSync(`/proc/${pid}/fd`).map((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`))
+  return files.some((file) => /^\/dev\/(nvidia\d|dri\/)/.test(file))
+}
+
+export async function openPlayer(
+  browser: Browser,
+  { link }: Room,
+  { warmUpSeconds }: RoomTimes,
+  records = true,
+): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: SIZE.widthPx, height: SIZE.heightPx } })
   await page.goto(link)
   const hasFrame = async (): Promise<boolean> =>
     await page.evaluate(() => [...document.querySelectorAll('video')].some(({ videoWidth }) => videoWidth > 0))
   await waitFor(hasFrame, { what: `a frame of ${link}`, deadlineMs: FIRST_FRAME_MS, everyMs: 200 })
-  await startRecording(page)
+  if (records) await startRecording(page)
   await wait(warmUpSeconds * 500)
   // Only now: the first frames come before the way for input is open.
   await page.mouse.click(POINTER.x, POINTER.y)
@@ -105,21 +126,23 @@ export async function openPlayer(browser: Browser, { link }: Room, { warmUpSecon
   return page
 }
 
-/** `cpu` is the server's in percent of a core, with relay and X server, and without the game. */
-async function watch(
-  page: Page,
-  room: Room,
-  { seconds }: RoomTimes,
-): Promise<{ frames: PresentedFrame[]; cpu: number }> {
-  const server = (): ProcessInfo[] => {
-    const { runner, xServer } = runnerParts(room.processes())
-    return [...runner, ...xServer, ...(room.relay?.() ?? [])]
-  }
-  const [before, startMs] = [server(), performance.now()]
+async function watch(page: Page, room: Room, times: RoomTimes): Promise<{ frames: PresentedFrame[]; cpu: number }> {
   await takeRecording(page)
+  const { server } = await measureCpu(room, times)
+  return { frames: (await takeRecording(page)).frames, cpu: server }
+}
+
+/** In percent of a core. The server is everything but the game, with relay and X server. */
+async function measureCpu(room: Room, { seconds }: RoomTimes): Promise<Record<'server' | 'game', number>> {
+  const list = (): Record<'server' | 'game', ProcessInfo[]> => {
+    const { runner, xServer, game } = runnerParts(room.processes())
+    return { server: [...runner, ...xServer, ...(room.relay?.() ?? [])], game }
+  }
+  const [before, startMs] = [list(), performance.now()]
   await wait(seconds * 1_000)
-  const { frames } = await takeRecording(page)
-  return { frames, cpu: (100 * cpuMsBetween(before, server())) / (performance.now() - startMs) }
+  const [after, lengthMs] = [list(), performance.now() - startMs]
+  const percent = (part: 'server' | 'game'): number => (100 * cpuMsBetween(before[part], after[part])) / lengthMs
+  return { server: percent('server'), game: percent('game') }
 }
 
 async function press(page: Page, key: string, { seconds }: RoomTimes): ReturnType<typeof takeRecording> {

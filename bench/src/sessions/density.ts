@@ -2,7 +2,6 @@
 // How many ROM sessions one core carries at full speed. Their players are receivers that decode nothing.
 
 import { setTimeout as wait } from 'node:timers/promises'
-import { ROOT } from '@nestri/e2e'
 import { command, newFriend, signIn, until, urlOf } from '@nestri/e2e/library'
 import type { Page } from 'playwright-core'
 import { buildNativePrograms } from '../support/native-programs.ts'
@@ -18,7 +17,7 @@ const MOST_SESSIONS = 16
 /** Adds sessions on CPU 0 until one of them falls below full speed. */
 export async function measureDensity({ seconds, warmUpSeconds }: Timing): Promise<number> {
   await buildNativePrograms()
-  await using site = await openRomLibrary(ROOT)
+  await using site = await openRomLibrary()
   const host = await signIn(site.browser, site.hostLink)
   const game = await shareRom(site, host)
   await command(host, 'set-limits', {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plays unmodified games as `npm start` runs them. `root` is this checkout or that of a release.
+// Plays unmodified games as `npm start` runs them.
 
 import { hash } from 'node:crypto'
 import { mkdir, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
@@ -34,13 +34,13 @@ export function launcherOf(root: string): string[] {
 }
 
 /** The default room. `unwatchedPercent` is that of runner and sound server, before the first player. */
-export async function measureDoom(root: string, timing: Timing): Promise<Session> {
+export async function measureDoom(timing: Timing): Promise<Session> {
   await using home = await mkdtempDisposable(join(tmpdir(), 'nestri-bench-'))
-  const example = await readFile(`${root}examples/local-room.yaml`, 'utf8')
+  const example = await readFile(`${ROOT}examples/local-room.yaml`, 'utf8')
   // A paused game would leave the sound server nothing to do.
   const file = example.replace('pauseWithoutPlayers: true', 'pauseWithoutPlayers: false')
-  // As releases before 0.5.0 run it, so that the numbers compare.
-  await using room = await openLauncher(file, { HOME: home.path }, ['--without-sandbox'], launcherOf(root))
+  // bench:sandbox measures what the sandbox adds.
+  await using room = await openLauncher(file, { HOME: home.path }, ['--without-sandbox'])
   const unwatchedPercent = await measureUnwatched(room.program, timing, isStreaming)
   await using browser = await openBrowser()
   const page = await openPage(browser, room.player, SMALL_WINDOW)
@@ -49,12 +49,12 @@ export async function measureDoom(root: string, timing: Timing): Promise<Session
 }
 
 /** A library that finds one Game Boy ROM. */
-export async function openRomLibrary(root: string): Promise<MachineSite> {
+export async function openRomLibrary(): Promise<MachineSite> {
   const prepare = async (home: string): Promise<void> => {
     await mkdir(dirname(join(home, ROM_FILE)), { recursive: true })
     await writeFile(join(home, ROM_FILE), scrollingRom())
   }
-  return await openMachineSite({ games: [], prefix: launcherOf(root), prepare })
+  return await openMachineSite({ games: [], prepare })
 }
 
 /** Shares the ROM with everybody as soon as it is found, and returns its id. */
@@ -66,8 +66,8 @@ export async function shareRom({ home }: MachineSite, host: Page): Promise<strin
 }
 
 /** A found ROM. `unwatchedPercent` is that of the whole session, after its player has closed the page. */
-export async function measureRom(root: string, timing: Timing): Promise<Session> {
-  await using site = await openRomLibrary(root)
+export async function measureRom(timing: Timing): Promise<Session> {
+  await using site = await openRomLibrary()
   const page = await signIn(site.browser, site.hostLink)
   await shareRom(site, page)
   await pressPlay(page, new RegExp(ROM_TITLE))

@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { baseEnv, inboundStats, openBrowser, openPage, SMALL_WINDOW, startProgram } from '@nestri/e2e'
-import type { RelayHost } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openOurs } from '../peers/ours.ts'
@@ -62,11 +61,11 @@ export async function recordClip(): Promise<Clip> {
 }
 
 /** The luma PSNR of the decoded frames and their bitrate, at 6 Mbit/s. */
-export async function measureQuality(clip: Clip, release?: RelayHost): Promise<{ psnrDb: number; kbps: number }> {
+export async function measureQuality(clip: Clip): Promise<{ psnrDb: number; kbps: number }> {
   const source = `multifilesrc location=${clip.pattern} loop=true`
   const parse = 'rawvideoparse format=bgrx width=1280 height=720 framerate=30/1'
   const game = ['gst-launch-1.0', source, '!', parse, '! ximagesink']
-  await using room = await openOurs({ size: SIZE, framerateFps: 60, bitrateKbps: 6_000, game }, release)
+  await using room = await openOurs({ size: SIZE, framerateFps: 60, bitrateKbps: 6_000, game })
   await using browser = await openBrowser()
   const page = await openPage(browser, room.link, SMALL_WINDOW)
   const isSettled = async (): Promise<boolean> => ((await inboundStats(page))?.framesDecoded ?? 0) > 2 * FRAMES

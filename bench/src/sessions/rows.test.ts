@@ -5,12 +5,13 @@ import { sessionRows } from './rows.ts'
 import { withSizingTable } from './sizing.ts'
 
 const ours = { cpuPercent: 35, fps: 35, kbps: 3_000, memoryMib: 200, unwatchedPercent: 10 }
-const rows = sessionRows('doom', [{ ours, released: { ...ours, cpuPercent: 100, fps: 25, unwatchedPercent: 20 } }])
+const rows = sessionRows('doom', [ours])
 
-test('compares CPU time for each frame, so that lost frames are no saving', () => {
+test('gives CPU time for each frame, so that lost frames are no saving', () => {
+  const slow = sessionRows('doom', [{ ...ours, fps: 25 }]).filter(({ name }) => name.startsWith('frame'))
   assert.deepEqual(
-    rows.filter(({ target }) => target !== null).map(({ name, value, ok }) => `${name} ${value} ${ok}`),
-    ['frames doom 35 true', 'ratio frame-cpu doom 0.25 true', 'ratio unwatched-cpu doom 0.5 false'],
+    slow.map(({ name, value, ok }) => `${name} ${value} ${ok}`),
+    ['frames doom 25 false', 'frame-cpu doom 14 null'],
   )
 })
 
@@ -20,6 +21,6 @@ test("replaces a page's figures by ours, and keeps its text", () => {
 })
 
 test('the sizing table gives no bitrate for a game that showed a still image', () => {
-  const still = sessionRows('doom', [{ ours: { ...ours, kbps: 11 }, released: ours }])
+  const still = sessionRows('doom', [{ ...ours, kbps: 11 }])
   assert.match(withSizingTable('| game | cores used |\n', still), /\| 35 \| still image \|\n$/)
 })

@@ -8,7 +8,6 @@ import {
   openMediaProxies,
   openRelay,
   openUdpProxyProcess,
-  type RelayHost,
   SMALL_WINDOW,
 } from '@nestri/e2e'
 import { pause } from '@nestri/runtime'
@@ -55,11 +54,11 @@ export function soundRows(runs: readonly SoundFigures[]): Row[] {
   )
 }
 
-/** One run of about a minute, with its own relay, runner and browser: those of `release`, or of this checkout. */
-export async function measureSound(release?: RelayHost): Promise<SoundFigures> {
+/** One run of about a minute, with its own relay, runner and browser. */
+export async function measureSound(): Promise<SoundFigures> {
   await buildNativePrograms()
-  await using relay = await openRelay({}, undefined, release)
-  await using _runner = await openRunnerOf(release, relay, ROOM, {
+  await using relay = await openRelay()
+  await using _runner = await openRunnerOf(undefined, relay, ROOM, {
     NESTRI_LAUNCH_CMD: nativeProgram('beep-game'),
     RESOLUTION: '320x240',
     FRAMERATE: '60',

@@ -2,7 +2,6 @@
 // What bench/README.md says about `bench:sessions`.
 
 import type { BenchText } from '../markdown.ts'
-import { RELEASE } from './rows.ts'
 import { SOUND_TEXTS } from './sound.ts'
 
 export const SESSIONS_TEXT: BenchText = {
@@ -10,9 +9,9 @@ export const SESSIONS_TEXT: BenchText = {
   title: 'Real games',
   command: 'npm run bench:sessions',
   about: `Unmodified games run with the defaults of \`npm start\`, and Chromium plays them in a small window. \`doom\` is the
-default room, with the view turning. \`rom\` is a scrolling Game Boy ROM that a library has found. Both take turns with
-the release \`${RELEASE}\`. The games of \`examples/games\` are measured once, on their first screen. \`--starts 1\` makes
-one run, and \`--only doom\` measures one case. The targets are for a machine without a GPU.`,
+default room, with the view turning. \`rom\` is a scrolling Game Boy ROM that a library has found. The games of
+\`examples/games\` are measured once, on their first screen. \`--starts 1\` makes one run, and \`--only doom\` measures one
+case. The targets are for a machine without a GPU.`,
   rows: {
     cpu: 'Runner, game, desktop and sound server, without the relay.',
     frames: 'Frames that the player decodes.',
@@ -21,10 +20,8 @@ one run, and \`--only doom\` measures one case. The targets are for a machine wi
     'frame-cpu': 'CPU time of the session for each decoded frame.',
     'unwatched-cpu': 'Runner and sound server, before anybody has connected. Pausing is off, so the game runs.',
     'left-cpu': 'The whole session, after its player has closed the page.',
-    ratio: `Ours divided by that of \`${RELEASE}\` in the same run.`,
     vsync: 'What `glxgears` draws in a room of 30 frames a second, whose desktop has 60 Hz.',
     psnr: 'Luma PSNR of a Doom recording of 30 frames a second, in a 720p60 room at 6 Mbit/s.',
-    'psnr-gain': `Ours minus that of \`${RELEASE}\` in the same run.`,
     ...SOUND_TEXTS,
     'roms-per-core': 'Played sessions on one core that all keep their full speed. Measured once.',
   },

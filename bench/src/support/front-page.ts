@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the section Performance of the project's README.md, from a text with placeholders for recorded figures. Pure.
+// Writes sections of the project's README.md, from texts with placeholders for recorded figures. Pure.
 
 import type { Report } from '../report.ts'
 import { significant } from '../stats.ts'
 
 /** `{rooms: cpu ours}` stands for the median of that row, and `{rooms: CPU}` for the CPU that the bench ran on. */
 const PLACEHOLDER = /\{([\w-]+): ([^}]+)\}/g
-const SECTION = /(?<=^## Performance\n\n).*?(?=\n\n## )/ms
+
+/** The headings of the sections, each of which is one recording, by the heading of their text in bench/notes.md. */
+export const FRONT_SECTIONS: Readonly<Record<string, string>> = {
+  'front page': 'Performance',
+  'front page selkies': 'Compared with Selkies',
+}
 
 /** The reports that `template` quotes. */
 export function quotedReports(template: string, reports: readonly Report[]): Report[] {
@@ -22,10 +27,15 @@ export function isOneRecording(template: string, reports: readonly Report[]): bo
 }
 
 /**
- * Returns `page` with `template` as its section Performance.
+ * Returns `page` with `template` as its section `heading`.
  * @throws {RangeError} if a figure is not recorded
  */
-export function withPerformance(page: string, template: string, reports: readonly Report[]): string {
+export function withPerformance(
+  page: string,
+  template: string,
+  reports: readonly Report[],
+  heading = 'Performance',
+): string {
   const filled = template.replaceAll(PLACEHOLDER, (placeholder, bench: string, name: string) => {
     const report = reports.find((one) => one.bench === bench)
     if (report !== undefined && name === 'CPU') return report.machine.cpu
@@ -34,5 +44,5 @@ export function withPerformance(page: string, template: string, reports: readonl
     if (value === undefined) throw new RangeError(`README.md quotes ${placeholder}, which is not recorded`)
     return value < 10 ? String(significant(value, 2)) : value.toFixed(0)
   })
-  return page.replace(SECTION, () => filled)
+  return page.replace(new RegExp(`(?<=^## ${heading}\n\n).*?(?=\n\n## )`, 'ms'), () => filled)
 }

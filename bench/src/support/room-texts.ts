@@ -56,9 +56,10 @@ Chromium slows down more than the window does, so the ratios are better on a slo
     bench: 'rooms',
     title: 'Compared with Selkies',
     command: 'npm run bench:latency -- --peer selkies',
-    about: `Selkies streams a desktop to one player without a relay, here by WebSocket, which is its faster way. Both stream the
-same program to the same Chromium, in turns: 800x600 at 60 frames a second and 3 Mbit/s, by x264, without sound. The
-program is the test scene, or Doom with the same command line on both sides. ${SPREAD}`,
+    about: `Selkies 2.3.3 streams a desktop to one player without a relay. It runs on the X server that it brings, and sends by
+WebSocket, which is its default. Both stream the same program to the same Chromium, in turns, at 60 frames a second and
+without sound. The test scene and Doom have 800x600 and 3 Mbit/s, by x264. \`1080p\` is an OpenGL game at 6 Mbit/s, which
+the machine's card draws and encodes if it can. \`--only\` takes \`scene\`, \`doom\` and \`1080p\`. ${SPREAD}`,
     showsSpread: true,
     rows: {
       'glass-to-glass': 'From drawing a frame in the program to showing it in the page.',
@@ -70,22 +71,12 @@ program is the test scene, or Doom with the same command line on both sides. ${S
       rest: 'PSNR of the luma, against the original, after the scene has stood still for a second.',
       cpu: 'The server with X server and relay.',
       memory: 'The server without X server and relay.',
+      'glass-to-glass 1080p': 'From the start of drawing a frame to handing it to the compositor of the page.',
+      'input-to-photon 1080p': 'From a key press in the page to handing over the first frame that shows it.',
+      'shown 1080p': 'Frames that the page shows while it reads each one. The program draws at most 59.',
+      'cpu 1080p with game': 'The same with the game, in whose process a frame may be copied or converted.',
+      'on-card': 'Turns in which the game had a card open. Without one, Mesa draws on the CPU.',
       ratio: 'Ours divided by theirs, in each turn. Below 1, we need less.',
-    },
-    plots: [],
-  },
-  {
-    bench: 'releases',
-    title: 'Compared with earlier releases',
-    command: 'npm run bench:latency -- --peer eb24aa4d --peer 80b9206',
-    about: `As beside Selkies, with the test scene. Each release runs its own runner, relay and page. ${SPREAD}`,
-    showsSpread: true,
-    rows: {
-      'glass-to-glass': 'From drawing a frame in the program to showing it in the page.',
-      'pad-to-game': 'From a gamepad button in the browser to a program in the room.',
-      join: 'Until a second viewer shows a frame.',
-      cpu: 'The runner with X server and relay.',
-      ratio: 'Today’s divided by the release’s, in each turn.',
     },
     plots: [],
   },

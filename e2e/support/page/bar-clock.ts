@@ -34,9 +34,9 @@ export async function readBarClock(page: Page, durationMs: number, pressesKeys =
 /** Runs in the page. */
 function startReading(): void {
   const [bars, rows, clockBits, ticksPerMs] = [32, 100, 24, 10]
-  const video = document.querySelector('video')
+  const video = [...document.querySelectorAll('video')].find(({ videoWidth }) => videoWidth > 0)
   const context = new OffscreenCanvas(3 * bars, rows).getContext('2d', { willReadFrequently: true })
-  if (video === null || context === null) throw new Error('the page has no video')
+  if (video === undefined || context === null) throw new Error('the page has no video')
   const samples: Reader['barClock'] = { agesMs: [], torn: 0, keysMs: [], isDone: false }
   Object.assign(window, { barClock: samples })
   let pressedAtMs: number | undefined
