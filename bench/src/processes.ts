@@ -52,6 +52,20 @@ export function listProcesses(): ProcessInfo[] {
   })
 }
 
+/** CPU time in ms of those threads of a process whose name matches, to the microsecond. */
+export function threadsCpuMs(pid: number, name: RegExp): number {
+  try {
+    const threads = readdirSync(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}`)
+    const named = threads.filter((thread) => name.test(readFileSync(`${thread}/comm`, 'utf8').trim()))
+    return named.reduce(
+      (sum, thread) => sum + Number.parseInt(readFileSync(`${thread}/schedstat`, 'utf8'), 10) / 1e6,
+      0,
+    )
+  } catch {
+    return 0
+  }
+}
+
 /** Resident memory in MiB with each shared page divided among those that share it (PSS); 0 for a process that is gone. */
 export function proportionalMib(pid: number): number {
   try {

@@ -7,7 +7,7 @@ import type { Launcher } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import type { BenchOptions } from '../options.ts'
-import { cpuMsBetween, listProcesses, processTree } from '../processes.ts'
+import { cpuMsBetween, listProcesses, type ProcessInfo, processTree, threadsCpuMs } from '../processes.ts'
 import { median } from '../stats.ts'
 
 /** Values by the name and unit of their row, such as `age ms`. */
@@ -18,6 +18,8 @@ export interface CardRooms {
   /** The arguments of nestri-bar-clock. */
   game: string
   count?: number
+  /** Whether frames must pass through Xvfb, as they did in 0.4.0. */
+  isIndirect?: boolean
   /** Has the card's verdict. */
   dataFolder: string
   args?: readonly string[]
@@ -30,9 +32,10 @@ const WINDOW = { width: 960, height: 540 }
 /** The rooms, once each is live and has said what draws and encodes it. */
 export async function openRooms(stack: AsyncDisposableStack, rooms: CardRooms): Promise<Launcher[]> {
   const { heightPx, game, count = 1, dataFolder, args = [] } = rooms
+  const gameEnv = rooms.isIndirect ? [{ name: 'NESTRI_DIRECT_OPENGL', value: 'off' }] : []
   const spec = {
     flavor: 'custom',
-    runner: { launchCommand: [BAR_CLOCK, ...game.split(' ')], logGameOutput: true },
+    runner: { launchCommand: [BAR_CLOCK, ...game.split(' ')], env: gameEnv, logGameOutput: true },
     display: { widthPixels: Math.round((heightPx * 16) / 9), heightPixels: heightPx },
   }
   // oxlint-disable-next-line node/no-process-env -- the bench measures the machine's own drivers
@@ -60,11 +63,12 @@ export async function playRooms(rooms: readonly Launcher[], options: BenchOption
     rooms.map(async ({ player }) => await openPlayer(await openPage(stack.use(await openBrowser()), player, WINDOW))),
   )
   await wait(options.warmUpSeconds * 1_000)
-  const sample = async () => ({
-    decoded: await Promise.all(pages.map(async (page) => (await inboundStats(page))?.framesDecoded ?? 0)),
-    atMs: performance.now(),
-    processes: rooms.flatMap(({ program }) => processTree(listProcesses(), program.child.pid ?? 0)),
-  })
+  const sample = async () => {
+    const decoded = await Promise.all(pages.map(async (page) => (await inboundStats(page))?.framesDecoded ?? 0))
+    const atMs = performance.now()
+    const processes = rooms.flatMap(({ program }) => processTree(listProcesses(), program.child.pid ?? 0))
+    return { decoded, atMs, processes, captureMs: processes.reduce((sum, one) => sum + captureCpuMs(one), 0) }
+  }
   const before = await sample()
   await wait(options.seconds * 1_000)
   const after = await sample()
@@ -76,10 +80,17 @@ export async function playRooms(rooms: readonly Launcher[], options: BenchOption
     'drawn fps': gameFps,
     'decoded fps': Math.min(...after.decoded.map((frames, at) => frames - (before.decoded[at] ?? 0))) / seconds,
     'cpu %': cpuMsBetween(before.processes, after.processes) / seconds / 10 / rooms.length,
+    'capture-cpu %': (after.captureMs - before.captureMs) / seconds / 10 / rooms.length,
     // An overloaded machine may show no frame or no key press in that time.
     ...(agesMs.length > 0 && { 'age ms': median(agesMs), 'torn %': (100 * torn) / agesMs.length }),
     ...(keysMs.length > 0 && { 'key ms': median(keysMs) }),
   }
+}
+
+/** What brings frames to the encoder: the game, which draws next to nothing, Xvfb, and the capture's threads. */
+function captureCpuMs({ pid, command }: ProcessInfo): number {
+  const isWhole = command.startsWith(BAR_CLOCK) || /^\S*Xvfb /.test(command)
+  return threadsCpuMs(pid, isWhole ? /./ : /^(capture|colours)$/)
 }
 
 async function openPlayer(page: Page): Promise<Page> {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "x11_source.h"
 
+#include <pthread.h>
+
 #include <algorithm>
 #include <chrono>
 #include <string>
@@ -99,6 +101,7 @@ bool X11Source::take(bool mustBeWhole) {
 }
 
 void X11Source::run() {
+  pthread_setname_np(pthread_self(), "capture");
   const int64_t periodNs = 1'000'000'000LL / context_.options.framerateFps;
   int64_t pointerAt = context_.timeline.now();
   while (!stopping_) {
