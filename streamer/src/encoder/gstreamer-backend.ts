@@ -15,6 +15,7 @@ import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities, DirectState, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 import { ENCODERS } from '../pipeline/encoders.ts'
 import { type BackendEvents, type CommandOf, type EncoderBackend, notStarted } from './backend.ts'
+import { CalmReports } from './calm-reports.ts'
 import { describeDecoder, withDecodedCopy } from './decoders.ts'
 import type { Loopbacks } from './loopbacks.ts'
 import { probeAll } from './probe-all.ts'
@@ -48,6 +49,7 @@ export class GstreamerBackend implements EncoderBackend {
   readonly #registry: Registry
   readonly #prober: Prober
   readonly #warnings = new Warnings()
+  #reports = new CalmReports()
   #running: Running | undefined
   #starting = false
   #ended = false
@@ -277,6 +279,7 @@ export class GstreamerBackend implements EncoderBackend {
       case 'input-ready':
         return emit({ type: 'input-ready', streamId: event.streamId })
       case 'uplink':
+        return this.#reports.take(event.report, performance.now()).forEach((report) => emit({ type: 'uplink', report }))
       case 'screen-clock':
         return emit(event)
       case 'transition':
@@ -298,6 +301,8 @@ export class GstreamerBackend implements EncoderBackend {
     const running = this.#running
     if (running === undefined) return
     if (state === 'connected' && !running.connected) {
+      // A new connection has other clocks.
+      this.#reports = new CalmReports()
       this.#events.emit({ type: 'status', state: 'streaming', reason: '' })
     }
     running.connected = state === 'connected'
