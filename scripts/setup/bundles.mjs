@@ -106,9 +106,17 @@ async function bundle(program, placeOf) {
   })
   const folder = dirname(join(BUNDLES, program))
   return {
-    code: output[0].code + noticesOf([...changes.keys()]),
+    code: asAscii(output[0].code + noticesOf([...changes.keys()])),
     inputs: Object.fromEntries([...changes].map(([module, changedMs]) => [relative(folder, module), changedMs])),
   }
+}
+
+/**
+ * V8 keeps a program's source in memory, with two bytes for each character if a single one needs them.
+ * @param {string} code
+ */
+function asAscii(code) {
+  return code.replaceAll(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }
 
 /**

@@ -6,7 +6,7 @@
 
 import { parseArgs } from 'node:util'
 import { serve, writeEvent } from '@nestri/native'
-import { messageOf, stopOptimizing } from '@nestri/runtime'
+import { messageOf, releaseStartMemory, stopOptimizing } from '@nestri/runtime'
 import { ADDON_PATH, loadAddon } from '../addon/addon.ts'
 import type { NativeAddon } from '../addon/addon.ts'
 import { ENCODER_CONTRACT_VERSION, parseCommandLine } from './contract.ts'
@@ -59,7 +59,10 @@ function openBackend(events: BackendEvents): EncoderBackend {
   }
 }
 
-const write: (event: EncoderEvent) => void = writeEvent
+function write(event: EncoderEvent): void {
+  if (event.type === 'status' && event.state === 'streaming') releaseStartMemory()
+  writeEvent(event)
+}
 
 const backend = openBackend({
   emit: write,

@@ -4,7 +4,7 @@
 // standard error. `--doctor`, `--try-desktop` and `--try-room` test the machine instead.
 // To follow a room, continue with run-runner.ts, room.ts, steps/supervisor.ts and steps/plan.ts.
 
-import { stopOptimizing } from '@nestri/runtime'
+import { releaseStartMemory, stopOptimizing } from '@nestri/runtime'
 import { StreamHost } from '../stream/stream-host.ts'
 import { EarlyEncoder } from './early-encoder.ts'
 import { runRunner } from './run-runner.ts'
@@ -23,7 +23,14 @@ if (args.includes('--doctor')) {
   await runRunner(
     (log) => (config, onStatus) => {
       const { room, epoch } = config.settings
-      return new StreamHost({ config, log: log.child({ name: 'streamer', room, epoch }), onStatus })
+      return new StreamHost({
+        config,
+        log: log.child({ name: 'streamer', room, epoch }),
+        onStatus: (status) => {
+          if (status.state === 'streaming') releaseStartMemory()
+          onStatus(status)
+        },
+      })
     },
     { encoder: new EarlyEncoder(), args },
   )
