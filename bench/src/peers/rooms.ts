@@ -2,6 +2,7 @@
 // One player's room of ours beside that of Selkies, in many short pairs. A pair measures each of them once,
 // so that whatever the machine does meanwhile meets both.
 
+import { availableParallelism } from 'node:os'
 import { openBrowser } from '@nestri/e2e'
 import { type BenchOptions, wants } from '../options.ts'
 import type { Row } from '../report.ts'
@@ -19,13 +20,17 @@ const SYSTEMS = [
   { name: SELKIES, open: openSelkies },
 ]
 const TURNS = { scene: playScene, doom: playDoom, '1080p': playOpenGl }
+/** With fewer, the browser falls far behind both systems at 1080p, so that turn runs only if it is asked for. */
+const CORES_FOR_1080P = 4
 /** What `--only` takes beside Selkies. */
 export const ROOM_PARTS: readonly string[] = Object.keys(TURNS)
 
 /** Measures `starts` pairs, every other one in the opposite order. */
 export async function compareRooms(options: BenchOptions, save: (rows: Row[]) => Promise<void>): Promise<Row[]> {
   await buildNativePrograms()
-  const turns = Object.entries(TURNS).flatMap(([part, turn]) => (wants(options, part) ? turn : []))
+  const isTooLarge = (part: string): boolean =>
+    part === '1080p' && options.only.length === 0 && availableParallelism() < CORES_FOR_1080P
+  const turns = Object.entries(TURNS).flatMap(([part, turn]) => (wants(options, part) && !isTooLarge(part) ? turn : []))
   await using browser = await openBrowser()
   const pairs: Pair[] = []
   for (let i = 0; i < options.starts; i++) {
