@@ -4,9 +4,10 @@
 import { tmpdir } from 'node:os'
 import { ExitError, runApp } from '@nestri/runtime'
 import type { DesktopTrial } from '../doctor/machine-info.ts'
-import { capabilitiesConfig, WITHOUT_RELAY } from '../stream/config.ts'
+import { capabilitiesConfig } from '../stream/config.ts'
 import { chooseAttempt, type DrawingTrialOptions, tryDesktop, tryDesktops } from './desktop/drawing-trial.ts'
-import { hostEnv, serviceEnv } from './environments.ts'
+import { tryDirectFrames } from './direct-trial.ts'
+import { serviceEnv } from './environments.ts'
 import { makePrivateFolder } from './private-folder.ts'
 import { chooseDesktop, drawingOf } from './room-desktop.ts'
 
@@ -20,7 +21,7 @@ export async function runDesktopTrial(): Promise<void> {
     const options: DrawingTrialOptions = {
       folder,
       env: serviceEnv(encoderEnv, mark, 'desktop'),
-      hostEnv: (offers) => hostEnv({ ...encoderEnv, ...WITHOUT_RELAY }, mark, offers),
+      tryDirect: async (desktop) => await tryDirectFrames({ ...desktop, env: encoderEnv, mark }),
       onDisplay: () => undefined,
       log,
       signal,

@@ -92,12 +92,13 @@ async function tryDrawing(
   { chosen, mark, log, signal }: Examination,
 ): Promise<DrawingTrial | undefined> {
   const { chooseAttempt, tryDesktops } = await import('./desktop/drawing-trial.ts')
+  const { tryDirectFrames } = await import('./direct-trial.ts')
   const { folder } = mark
   const onDisplay = (number: string): void => noteDisplay(folder, number)
   const attempts = await tryDesktops(chosen.kinds, {
     folder,
     env: serviceEnv(env, mark, 'desktop'),
-    hostEnv: (offers) => hostEnv(env, mark, offers),
+    tryDirect: async (desktop) => await tryDirectFrames({ ...desktop, env, mark }),
     onDisplay,
     log,
     signal,

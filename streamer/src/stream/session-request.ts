@@ -35,9 +35,8 @@ export function sessionRequest(
   } = {},
 ): SessionRequest {
   const source = sourceOf(settings)
-  const { directSocket } = change
   return {
-    source: source.kind === 'x11' && directSocket !== undefined ? { ...source, directSocket } : source,
+    source: withDirectSocket(source, change.directSocket),
     video: videoOf(settings, machine, change.bitrateKbps ?? settings.videoBitrateKbps),
     preference: {
       ...preferenceOf(settings, change.excluded ?? [], change.gpu),
@@ -61,6 +60,10 @@ export function sessionRequest(
         ? ''
         : `stun://${withDefaultPort(settings.stunServer).replace(/^(stun:)?(\/\/)?/, '')}`,
   }
+}
+
+function withDirectSocket(source: NativeSource, directSocket: string | undefined): NativeSource {
+  return source.kind === 'x11' && directSocket !== undefined ? { ...source, directSocket } : source
 }
 
 /** Input goes where the picture comes from. */

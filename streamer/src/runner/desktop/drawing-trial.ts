@@ -2,7 +2,7 @@
 // The drawing part of a card's trial. It starts each of a room's desktops that would use the card, and draws frames on it
 // as games do, until those of OpenGL reach the card. On Xvfb it also tries direct frames.
 
-import { type DrawingTrial, type Environment, type GameFrame, MAX_TRIAL_MS } from '@nestri/protocol'
+import { type DirectTrial, type DrawingTrial, type GameFrame, MAX_TRIAL_MS, type Resolution } from '@nestri/protocol'
 import { markedProcesses, untilAborted } from '@nestri/runtime'
 import { tryGameDrivers } from '../../gpu/game-drivers.ts'
 import { HANG_LIMITS, tryGameFrames } from '../../gpu/game-frames.ts'
@@ -14,7 +14,6 @@ import { unlessHung } from '../../system/hang-watch.ts'
 import type { Offers } from '../steps/step.ts'
 import { desktopFailure, desktopStep } from './desktop.ts'
 import { type DesktopKind, desktopName, usesCard } from './desktop-kinds.ts'
-import { tryDirectFrames } from './direct-trial.ts'
 import type { DesktopOptions } from './options.ts'
 
 const SIZE = { widthPx: 640, heightPx: 360 }
@@ -24,9 +23,17 @@ const MAX_TEXT_CHARS = 500
 const DEADLINE_PASSED = /^the start of \w+ took longer/
 
 export interface DrawingTrialOptions extends Pick<DesktopOptions, 'folder' | 'env' | 'onDisplay' | 'log'> {
-  /** The environment of a streamer on a desktop with these variables. */
-  hostEnv: (offers: Offers) => Environment
+  /** Tries direct frames on a running Xvfb with offload. */
+  tryDirect: (desktop: TrialDesktop) => Promise<DirectTrial[]>
   signal: AbortSignal
+}
+
+export interface TrialDesktop extends Pick<DrawingTrialOptions, 'log' | 'signal'> {
+  size: Resolution
+  offers: Offers
+  gameEnv: Offers
+  /** The running trial of its drivers. */
+  drawn: ReturnType<typeof tryGameDrivers>
 }
 
 /** One desktop's result. `failure` says how it ended, and is empty if it started. */
@@ -109,8 +116,8 @@ export async function tryDesktop(
     // Drivers read settings from HOME, and a game can write the room's.
     const gameEnv = { ...env, ...offers, HOME: folder }
     const drawn = tryDrivers(kind, gameEnv, signal)
-    const place = { folder, size: SIZE, gameEnv, hostEnv: options.hostEnv(offers), log: options.log, signal }
-    const onXvfb = offload && { offload, direct: await tryDirectFrames(drawn, place) }
+    const running = { size: SIZE, offers, gameEnv, drawn, log: options.log, signal }
+    const onXvfb = offload && { offload, direct: await options.tryDirect(running) }
     const drivers = await drawn
     return { desktop, ...onXvfb, ...drawnBy(drivers.frames, own), ...drivers, failure: '' }
   } finally {

@@ -5,26 +5,28 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { DIRECT_APIS, TOO_BUSY } from '@nestri/protocol'
-import type { DirectApi, DirectTrial, DrawingTrial, Environment, Resolution } from '@nestri/protocol'
+import type { DirectApi, DirectTrial, Environment, Resolution } from '@nestri/protocol'
 import { describeExit, pause, printable, spawnChild, untilAborted, withDeadline } from '@nestri/runtime'
-import type { Child, Logger } from '@nestri/runtime'
+import type { Child } from '@nestri/runtime'
 import * as v from 'valibot'
-import { judgeVideoFile } from '../../doctor/test-picture.ts'
-import { type DirectState, directStateResult, type SessionRequest } from '../../encoder/contract.ts'
-import { withoutRescan } from '../../encoder/encoder-registry.ts'
-import { Starvation } from '../../encoder/starvation.ts'
-import { substituteEnv } from '../../gpu/game-drivers.ts'
-import { FRAME_TRIAL, HANG_LIMITS } from '../../gpu/game-frames.ts'
-import { makeConfig, WITHOUT_RELAY } from '../../stream/config.ts'
-import { sessionRequest } from '../../stream/session-request.ts'
-import { confined } from '../../system/confined.ts'
-import { processTree, unlessHung } from '../../system/hang-watch.ts'
-import { readThreadTimes } from '../../system/thread-times.ts'
-import { KILL_MS } from '../../trial/deadlines.ts'
-import { TrialFailure, TrialProcess } from '../../trial/trial-process.ts'
-import { FrameLimiter } from '../game/frame-limiter.ts'
-import { ROOT } from '../game/gamepad-sysfs.ts'
-import { type Gamepads, openGamepads, withGamepads } from '../game/gamepads.ts'
+import { judgeVideoFile } from '../doctor/test-picture.ts'
+import { type DirectState, directStateResult, type SessionRequest } from '../encoder/contract.ts'
+import { withoutRescan } from '../encoder/encoder-registry.ts'
+import { Starvation } from '../encoder/starvation.ts'
+import { substituteEnv } from '../gpu/game-drivers.ts'
+import { FRAME_TRIAL, HANG_LIMITS } from '../gpu/game-frames.ts'
+import { makeConfig, WITHOUT_RELAY } from '../stream/config.ts'
+import { sessionRequest } from '../stream/session-request.ts'
+import { confined } from '../system/confined.ts'
+import { processTree, unlessHung } from '../system/hang-watch.ts'
+import { readThreadTimes } from '../system/thread-times.ts'
+import { KILL_MS } from '../trial/deadlines.ts'
+import { TrialFailure, TrialProcess } from '../trial/trial-process.ts'
+import type { TrialDesktop } from './desktop/drawing-trial.ts'
+import { hostEnv, type Mark } from './environments.ts'
+import { FrameLimiter } from './game/frame-limiter.ts'
+import { ROOT } from './game/gamepad-sysfs.ts'
+import { type Gamepads, openGamepads, withGamepads } from './game/gamepads.ts'
 
 const MODES: Readonly<Record<DirectApi, string>> = { OpenGL: 'play', Vulkan: 'play-vulkan' }
 /** The encoder is faster than the game, so that it takes each frame. */
@@ -41,34 +43,26 @@ const MAX_PROBLEM_CHARS = 500
 
 type Env = Readonly<Record<string, string>>
 
-export interface DirectTrialOptions {
-  /** The run's private folder, in which the room has not yet made its gamepads' folder. */
-  folder: string
-  /** Of the desktop. */
-  size: Resolution
-  gameEnv: Env
-  /** Of a streamer on this desktop. */
-  hostEnv: Environment
-  log: Logger
-  signal: AbortSignal
+interface DirectTrialOptions extends TrialDesktop {
+  /** The runner's. */
+  env: Environment
+  /** The room has not yet made its gamepads' folder in this run's folder. */
+  mark: Mark
 }
 
 /**
- * Tries each API that the card draws. Leaves no process or file.
- * @param drawn the running trial of the drivers. The encoder starts beside it, and the games after it
+ * Tries each API that the card draws. The encoder starts beside `drawn`, and the games after it. Leaves no
+ * process or file.
  * @throws only the reason of `signal`
  */
-export async function tryDirectFrames(
-  drawn: Promise<Pick<DrawingTrial, 'frames' | 'substitutes'>>,
-  options: DirectTrialOptions,
-): Promise<DirectTrial[]> {
+export async function tryDirectFrames(options: DirectTrialOptions): Promise<DirectTrial[]> {
   await using stack = new AsyncDisposableStack()
-  const gamepads = stack.adopt(openGamepads(options.folder), removeGamepads)
+  const gamepads = stack.adopt(openGamepads(options.mark.folder), removeGamepads)
   const limiter = stack.use(FrameLimiter.open(gamepads))
   const open = (directSocket: string): Receiver =>
     stack.use(new Receiver({ directSocket, decodeTo: join(gamepads.folder, ROOT, 'video.rgb') }, options))
   let receiver = limiter && open(limiter.directSocket)
-  const { frames, substitutes } = await drawn
+  const { frames, substitutes } = await options.drawn
   const apis = DIRECT_APIS.filter((api) => frames.some((one) => one.api === api && one.bits === 64 && one.onGpu))
   if (limiter === undefined) return apis.map((api) => ({ api, problem: gamepads.reason.slice(0, MAX_PROBLEM_CHARS) }))
   const gameEnv = withGamepads({ ...options.gameEnv, ...substituteEnv(substitutes) }, gamepads)
@@ -138,12 +132,13 @@ class Receiver implements AsyncDisposable {
   readonly #process: TrialProcess
   readonly #video: string
 
-  constructor(files: SessionFiles, { size, hostEnv, log, signal }: DirectTrialOptions) {
-    const { encoderEnv } = makeConfig(hostEnv, 1)
+  constructor(files: SessionFiles, { size, env, mark, offers, log, signal }: DirectTrialOptions) {
+    const host = hostEnv({ ...env, ...WITHOUT_RELAY }, mark, offers)
+    const { encoderEnv } = makeConfig(host, 1)
     this.#video = files.decodeTo
     this.#process = new TrialProcess({ env: withoutRescan(encoderEnv), log, signal })
     this.#pid = this.#process.start().child.pid ?? 0
-    this.started = this.#process.request({ type: 'start', session: sessionOf(files, size, hostEnv) })
+    this.started = this.#process.request({ type: 'start', session: sessionOf(files, size, host) })
     // The first game reports it.
     this.started.catch(() => undefined)
   }
