@@ -69,10 +69,32 @@ void* deviceFunction(void* device, const char* name) {
   return getDeviceProcAddr(device, name);
 }
 
+using ReadPixels = void(int, int, int, int, unsigned, unsigned, void*);
+ReadPixels* readPixels;
+void* (*getGlFunction)(const char*);
+
+/// The start of libglvnd's __GLXapiImports.
+struct GlxImports {
+  void* isScreenSupported;
+  void* getProcAddress;
+};
+
+void readWithFault(int x, int y, int width, int height, unsigned format, unsigned type, void* pixels) {
+  static int reads = 0;
+  if (++reads == 1 || hangOrCrash("readFault") != "frozen")
+    readPixels(x, y, width, height, format, type, pixels);
+}
+
 template <typename Function>
 void* replace(Function*& original, void* found, Function* replacement) {
   original = reinterpret_cast<Function*>(found);
   return reinterpret_cast<void*>(replacement);
+}
+
+void* glFunction(const char* name) {
+  void* const found = getGlFunction(name);
+  const bool hasFault = std::string_view(name) == "glReadPixels" && !setting("readFault").empty();
+  return hasFault ? replace(readPixels, found, readWithFault) : found;
 }
 
 }  // namespace
@@ -80,7 +102,10 @@ void* replace(Function*& original, void* found, Function* replacement) {
 // NOLINTNEXTLINE(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): libglvnd looks for this name.
 extern "C" int __glx_Main(uint32_t version, const void* exports, void* vendor, void* imports) {
   setenv("force_gl_renderer", kName, 1);
-  return ofMesa<decltype(__glx_Main)>("libGLX_mesa.so.0", __func__)(version, exports, vendor, imports);
+  const int isLoaded = ofMesa<decltype(__glx_Main)>("libGLX_mesa.so.0", __func__)(version, exports, vendor, imports);
+  void*& lookUp = static_cast<GlxImports*>(imports)->getProcAddress;
+  lookUp = replace(getGlFunction, lookUp, glFunction);
+  return isLoaded;
 }
 
 extern "C" int32_t vk_icdNegotiateLoaderICDInterfaceVersion(uint32_t* version) {
