@@ -32,7 +32,7 @@ const WINDOW = { width: 960, height: 540 }
 /** The rooms, once each is live and has said what draws and encodes it. */
 export async function openRooms(stack: AsyncDisposableStack, rooms: CardRooms): Promise<Launcher[]> {
   const { heightPx, game, count = 1, dataFolder, args = [] } = rooms
-  const gameEnv = rooms.isIndirect ? [{ name: 'NESTRI_DIRECT_OPENGL', value: 'off' }] : []
+  const gameEnv = rooms.isIndirect ? [{ name: 'DISABLE_NESTRI_DIRECT_FRAMES', value: '1' }] : []
   const spec = {
     flavor: 'custom',
     runner: { launchCommand: [BAR_CLOCK, ...game.split(' ')], env: gameEnv, logGameOutput: true },
