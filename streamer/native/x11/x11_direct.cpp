@@ -11,6 +11,7 @@ namespace {
 constexpr int64_t kCheckWithinNs = 3'000'000'000;
 /// A game that stops drawing gets its frame onto the screen, so that the frame outlives this process.
 constexpr int64_t kDirectSilenceNs = 500'000'000;
+constexpr int64_t kAcceptEveryNs = 50'000'000;
 constexpr int64_t kShortestPauseNs = 250'000'000;
 /// A check delays one frame by some milliseconds, so checks that fail become rare.
 constexpr int64_t kPauseAfterChecksNs = 4'000'000'000;
@@ -20,8 +21,11 @@ constexpr int64_t kPauseAfterBriefNs = 128'000'000'000;
 
 }  // namespace
 
-X11Direct::X11Direct(X11Screen& screen, Descriptor listener)
-    : screen_(screen), listener_(std::move(listener)), pauseNs_(kShortestPauseNs) {}
+X11Direct::X11Direct(X11Screen& screen, DirectPort port)
+    : screen_(screen), port_(std::move(port)), pauseNs_(kShortestPauseNs) {
+  // A game that finds no socket tries again only after a while.
+  port_.listener();
+}
 
 X11Direct::~X11Direct() {
   leave();
@@ -39,8 +43,9 @@ void X11Direct::update(int64_t nowNs) {
     dueNs_ = nowNs + kDirectSilenceNs;
     screen_.countDirectFrame();
   }
-  if (news.isClosed || nowNs >= dueNs_ || screen_.area() != area_ || (isActive_ && screen_.isDrawnSinceMatch()))
-    end(nowNs);
+  const bool isOutdated = screen_.area() != area_ || (isActive_ && screen_.isDrawnSinceMatch());
+  if (news.isClosed || isOutdated || nowNs >= dueNs_ || port_.listener() < 0)
+    end(nowNs, news.isClosed);
   else if (news.wantsCheck && !isActive_)
     check(nowNs);
 }
@@ -50,8 +55,8 @@ void X11Direct::offer(int64_t nowNs) {
     return;
   area_ = screen_.area();
   const auto [widthPx, heightPx] = area_.size;
-  link_ = DirectLink::accept(listener_.get(), {static_cast<uint32_t>(widthPx), static_cast<uint32_t>(heightPx)});
-  dueNs_ = nowNs + (link_ ? kCheckWithinNs : kShortestPauseNs);
+  link_ = DirectLink::accept(port_.listener(), {static_cast<uint32_t>(widthPx), static_cast<uint32_t>(heightPx)});
+  dueNs_ = nowNs + (link_ ? kCheckWithinNs : kAcceptEveryNs);
 }
 
 void X11Direct::check(int64_t nowNs) {
@@ -66,10 +71,10 @@ void X11Direct::check(int64_t nowNs) {
   dueNs_ = nowNs + kDirectSilenceNs;
 }
 
-void X11Direct::end(int64_t nowNs) {
+void X11Direct::end(int64_t nowNs, bool isByGame) {
   if (isActive_ && nowNs - activeSinceNs_ >= kBriefNs)
     pauseNs_ = kShortestPauseNs;
-  else if (isActive_)
+  else if (isActive_ && !isByGame)
     pauseNs_ = std::min(2 * pauseNs_, screen_.isDrawnSinceMatch() ? kPauseAfterBriefNs : kPauseAfterChecksNs);
   leave();
   dueNs_ = nowNs + pauseNs_;

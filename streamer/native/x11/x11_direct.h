@@ -13,7 +13,7 @@ namespace nestri {
 
 class X11Direct {
  public:
-  X11Direct(X11Screen& screen, Descriptor listener);
+  X11Direct(X11Screen& screen, DirectPort port);
   /// Leaves the game's last frame on the screen.
   ~X11Direct();
   X11Direct(const X11Direct&) = delete;
@@ -31,11 +31,11 @@ class X11Direct {
  private:
   void offer(int64_t nowNs);
   void check(int64_t nowNs);
-  void end(int64_t nowNs);
+  void end(int64_t nowNs, bool isByGame = false);
   void leave();
 
   X11Screen& screen_;
-  const Descriptor listener_;
+  DirectPort port_;
   std::unique_ptr<DirectLink> link_;
   /// The part of the screen that the link's frames show.
   Viewport area_;

@@ -59,10 +59,10 @@ void X11Source::listenForDirectFrames() {
   const std::string& path = context_.options.source.directSocket;
   if (path.empty() || !screen_->takesDirectFrames())
     return;
-  if (auto listener = listenForGames(path))
-    direct_ = std::make_unique<X11Direct>(*screen_, std::move(*listener));
+  if (auto port = DirectPort::open(path))
+    direct_ = std::make_unique<X11Direct>(*screen_, std::move(*port));
   else
-    context_.events(WarningEvent{"x11", "frames cannot go directly: " + listener.error().message});
+    context_.events(WarningEvent{"x11", "frames cannot go directly: " + port.error().message});
 }
 
 void X11Source::updateDirectFrames() {

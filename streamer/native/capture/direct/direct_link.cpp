@@ -42,21 +42,33 @@ void sendOffer(int socket, direct::Offer offer, int file) {
 
 }  // namespace
 
-Result<Descriptor> listenForGames(const std::string& path) {
+Result<DirectPort> DirectPort::open(const std::string& path) {
   const std::filesystem::path whole(path);
   // A game may have put a link in the folder's place.
-  const Descriptor folder(open(whole.parent_path().c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  if (folder.get() >= 0) {
-    const std::string inFolder = "/proc/self/fd/" + std::to_string(folder.get()) + "/" + whole.filename().string();
+  Descriptor folder(::open(whole.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  struct flock shared {};
+  shared.l_type = F_RDLCK;
+  if (folder.get() < 0 || fcntl(folder.get(), F_OFD_SETLK, &shared) != 0)
+    return fail("ERR_SOURCE", "cannot use the folder of " + path + ": " + std::generic_category().message(errno));
+  return DirectPort(std::move(folder), whole.filename());
+}
+
+int DirectPort::listener() {
+  struct flock other {};
+  other.l_type = F_WRLCK;
+  if (fcntl(folder_.get(), F_OFD_GETLK, &other) != 0 || other.l_type != F_UNLCK) {
+    listener_.reset();
+  } else if (!listener_) {
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
-    inFolder.copy(address.sun_path, sizeof address.sun_path - 1);
+    ("/proc/self/fd/" + std::to_string(folder_.get()) + "/" + name_)
+        .copy(address.sun_path, sizeof address.sun_path - 1);
     unlink(address.sun_path);
-    Descriptor listener(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-    if (bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
-        listen(listener.get(), kWaitingGames) == 0)
-      return listener;
+    Descriptor made(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    if (bind(made.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
+        listen(made.get(), kWaitingGames) == 0)
+      listener_.emplace(std::move(made));
   }
-  return fail("ERR_SOURCE", "cannot listen at " + path + ": " + std::generic_category().message(errno));
+  return listener_ ? listener_->get() : -1;
 }
 
 std::unique_ptr<DirectLink> DirectLink::accept(int listener, direct::Offer size) {

@@ -8,12 +8,29 @@
 #include "native/base/error.h"
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
 namespace nestri {
 
-/// Listens at `path`, whose folder games can write. Whatever has that name is removed.
-Result<Descriptor> listenForGames(const std::string& path);
+/// The socket to which games connect.
+class DirectPort {
+ public:
+  /// Games can write the folder of `path`. Whatever has that name is removed.
+  static Result<DirectPort> open(const std::string& path);
+
+  /// The listening socket, or -1 while another port has the same folder. During a change of format, two encoder
+  /// processes capture one screen, and direct frames for one would freeze the other's video.
+  int listener();
+
+ private:
+  DirectPort(Descriptor folder, std::string name) : folder_(std::move(folder)), name_(std::move(name)) {}
+
+  Descriptor folder_;
+  std::string name_;
+  std::optional<Descriptor> listener_;
+};
 
 /// One attempt of one game.
 class DirectLink {

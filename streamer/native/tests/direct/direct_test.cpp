@@ -84,6 +84,14 @@ void restartCaptureOfStillGame(DirectRoom& room) {
   checkPictures(room);
 }
 
+/// The successor of a change of format reads the screen, and may then fail.
+void startSuccessor(DirectRoom& room) {
+  const auto successor = DirectPort::open(room.socket());
+  const unsigned old = room.numberOnScreen();
+  CHECK(eventually([&] { return !room.counters.isDirect && room.numberOnScreen() > old + DirectRoom::kFps * 2; }));
+  checkPictures(room);
+}
+
 void readFrontBuffer(DirectRoom& room) {
   CHECK(tell(room, SIGUSR2) == "the front buffer is right");
   checkPictures(room);
@@ -157,7 +165,7 @@ TEST_CASE("direct frames survive dialogs, resizes, kills and corrupt memory in a
   std::vector<std::pair<std::string, std::function<void(DirectRoom&)>>> steps{
       {"dialog", showDialog},     {"modal dialog", showModalDialog}, {"new capture", restartCaptureOfStillGame},
       {"resize", resizeAtRandom}, {"front buffer", readFrontBuffer}, {"new display", restartVideo},
-      {"kill", killGame},         {"corrupt memory", corrupt},
+      {"kill", killGame},         {"corrupt memory", corrupt},       {"successor", startSuccessor},
   };
   std::ranges::shuffle(steps, random);
   room.startGame();
@@ -184,14 +192,9 @@ TEST_CASE("a direct frame equals a captured one, with the pointer, and leaves th
   xcb_warp_pointer(room.x11, 0, room.root, 0, 0, 0, 0, 41, 23);
   room.sync();
   REQUIRE(room.goesDirect());
-  const auto readTopRow = [&] {
-    const auto asked = xcb_get_image(room.x11, XCB_IMAGE_FORMAT_Z_PIXMAP, room.root, 0, 0, kScreen.widthPx, 1, ~0U);
-    const MallocPtr<xcb_get_image_reply_t> image{xcb_get_image_reply(room.x11, asked, nullptr)};
-    return numberIn(kScreen.widthPx, [&](int x) { return xcb_get_image_data(image.get())[4 * x]; });
-  };
-  const unsigned swapped = readTopRow();
+  const unsigned swapped = room.numberOnScreen();
   CHECK(room.shows([&](const Picture& picture) { return picture.number() > swapped + 5; }));
-  CHECK(readTopRow() == swapped);
+  CHECK(room.numberOnScreen() == swapped);
 
   // Of the same game without a card, which stays on the X server.
   const Picture direct = room.takePictures().back();
@@ -250,8 +253,8 @@ TEST_CASE("the encoder follows no link that a game has put in the place of its s
   std::ofstream(folder + "/save") << "kept";
   std::filesystem::create_directory_symlink(folder, folder + "/link");
   std::filesystem::create_symlink("save", folder + "/d");
-  CHECK_FALSE(listenForGames(folder + "/link/save"));
-  CHECK(listenForGames(folder + "/d"));
+  CHECK_FALSE(DirectPort::open(folder + "/link/save"));
+  CHECK(DirectPort::open(folder + "/d").value().listener() >= 0);
   CHECK(std::filesystem::file_size(folder + "/save") == 4);
   std::filesystem::remove_all(folder);
 }

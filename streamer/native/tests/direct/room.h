@@ -125,6 +125,13 @@ class DirectRoom {
 
   void sync() const { const MallocPtr<void> reply{xcb_get_input_focus_reply(x11, xcb_get_input_focus(x11), nullptr)}; }
 
+  /// Of the frame that the X server has.
+  [[nodiscard]] unsigned numberOnScreen() const {
+    const auto asked = xcb_get_image(x11, XCB_IMAGE_FORMAT_Z_PIXMAP, root, 0, 0, kScreen.widthPx, 1, ~0U);
+    const MallocPtr<xcb_get_image_reply_t> image{xcb_get_image_reply(x11, asked, nullptr)};
+    return numberIn(kScreen.widthPx, [&](ptrdiff_t x) { return xcb_get_image_data(image.get())[4 * x]; });
+  }
+
   /// Waits for so many direct frames in a row.
   bool goesDirect(uint64_t frames = 5) {
     uint64_t first = counters.framesDirect;
