@@ -6,7 +6,7 @@
 
 import { parseArgs } from 'node:util'
 import { serve, writeEvent } from '@nestri/native'
-import { messageOf, releaseStartMemory, stopOptimizing } from '@nestri/runtime'
+import { messageOf, stopOptimizing } from '@nestri/runtime'
 import { ADDON_PATH, loadAddon } from '../addon/addon.ts'
 import type { NativeAddon } from '../addon/addon.ts'
 import { ENCODER_CONTRACT_VERSION, parseCommandLine } from './contract.ts'
@@ -59,10 +59,7 @@ function openBackend(events: BackendEvents): EncoderBackend {
   }
 }
 
-function write(event: EncoderEvent): void {
-  if (event.type === 'status' && event.state === 'streaming') releaseStartMemory()
-  writeEvent(event)
-}
+const write: (event: EncoderEvent) => void = writeEvent
 
 const backend = openBackend({
   emit: write,

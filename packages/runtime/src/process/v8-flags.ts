@@ -19,7 +19,7 @@ export function stopOptimizing(): void {
 
 /**
  * Call it when the program has started its work; only the first call counts. It soon frees the garbage and the bytecode of
- * the start, which V8 would keep because these processes allocate too little to cause a full collection.
+ * the start, which V8 would keep because a runner allocates too little to cause a full collection.
  */
 export function releaseStartMemory(): void {
   releaseTimer ??= setTimeout(() => {
