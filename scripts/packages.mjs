@@ -168,6 +168,7 @@ export const testPackages = {
   gxmessage: 'a program of GTK that takes text',
   'mesa-vulkan-drivers': 'lavapipe, on which Zink draws without a GPU',
   'mesa-utils': 'OpenGL programs that name their renderer',
+  'vulkan-tools': 'vkcube, a Vulkan program',
   'gstreamer1.0-x': 'replays a recorded game for bench:sessions',
   xterm: 'one without any toolkit',
   'gcc-mingw-w64-x86-64-win32': 'compiles one for Windows',
