@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads what a report is made of. It asks for no Secret and no ConfigMap's accounts, so the role `view` is enough.
 
+import { Readable } from 'node:stream'
 import { MANAGED_BY } from '@nestri/operator/api/labels'
 import { isApiError } from '@nestri/operator/kube/errors'
 import { resources, resourceType } from '@nestri/operator/kube/objects'
@@ -36,6 +37,7 @@ const EVENTS = resourceType<Event>('v1', 'Event', 'events')
 /** A collection may have thousands of games, and a cluster as many rooms. */
 const MAX_PER_KIND = 100
 const MAX_PODS_WITH_LOGS = 50
+const LOGS_AT_ONCE = 8
 const LOG_QUERY = { tailLines: '500', limitBytes: String(2 ** 19) }
 
 export async function collect(connection: Connection): Promise<Collected> {
@@ -49,13 +51,7 @@ export async function collect(connection: Connection): Promise<Collected> {
   const observed = await observeNamespace(connection)
   const { relays, rooms, games, collections } = observed
   const pods = troubledFirst((await list(resources.pods)).filter(isOurs))
-  const logs: Collected['logs'] = {}
-  for (const pod of pods.slice(0, MAX_PODS_WITH_LOGS))
-    for (const [title, query] of logQueries(pod)) {
-      const log = await ifAllowed(readLog(connection, pod, query))
-      if (log === 'forbidden') forbidden.add('pods/log')
-      else logs[`${pod.metadata.name}/${title}`] = log.text
-    }
+  const logs = await readLogs(connection, pods.slice(0, MAX_PODS_WITH_LOGS), () => forbidden.add('pods/log'))
   const kinds: KubeObject[][] = [
     relays.map(({ relay }) => relay),
     troubledFirst(rooms),
@@ -67,6 +63,23 @@ export async function collect(connection: Connection): Promise<Collected> {
   ]
   const objects = kinds.flatMap((ofKind) => ofKind.map((object, at) => (at < MAX_PER_KIND ? object : onlyName(object))))
   return { status: reportOf(observed), objects, events: await list(EVENTS), logs, forbidden: [...forbidden] }
+}
+
+/** In the order of `pods`. It reads several at once, because a node that is down holds each request for seconds. */
+async function readLogs(
+  connection: Connection,
+  pods: readonly Pod[],
+  onForbidden: () => void,
+): Promise<Collected['logs']> {
+  const wanted = pods.flatMap((pod) => logQueries(pod).map(([title, query]) => ({ pod, title, query })))
+  const read = async ({ pod, title, query }: (typeof wanted)[number]): Promise<[string, string][]> => {
+    const log = await ifAllowed(readLog(connection, pod, query))
+    if (log !== 'forbidden') return [[`${pod.metadata.name}/${title}`, log.text]]
+    onForbidden()
+    return []
+  }
+  const found = (await Readable.from(wanted).map(read, { concurrency: LOGS_AT_ONCE }).toArray()) as [string, string][][]
+  return Object.fromEntries(found.flat())
 }
 
 function isOurs({ metadata: { labels = {} } }: KubeObject): boolean {
