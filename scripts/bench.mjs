@@ -33,6 +33,7 @@ const BUILDS = {
   checkpoints: ['addon'],
   scan: MEDIA,
   collection: ['go-modules', 'api-server'],
+  waits: [...MEDIA, 'go-modules', 'api-server'],
   reconcile: ['go-modules', 'api-server'],
   directory: MEDIA,
 }

@@ -8,6 +8,7 @@ import { ROMS_HEADLINES, ROMS_TEXT } from './roms/texts.ts'
 import { STARTS_HEADLINES, STARTS_TEXTS } from './starts/texts.ts'
 import { ROOM_TEXTS } from './support/room-texts.ts'
 import { SESSIONS_TEXT, WINDOWS_TEXT } from './sessions/texts.ts'
+import { WAITS_TEXT } from './waits/texts.ts'
 
 export const HEADLINES: readonly Headline[] = [
   { bench: 'latency', row: 'glass-to-glass 720p60', label: 'A drawn frame appears in the player’s page' },
@@ -247,6 +248,7 @@ Everybody is signed in and has a stream of events open.`,
     },
     plots: [],
   },
+  WAITS_TEXT,
   {
     bench: 'reconcile',
     title: 'The operator',
@@ -259,7 +261,7 @@ machine.`,
       'rooms-per-second': 'Rooms created at once, until the last one has its pod.',
       'share-of-bare-pod-ceiling': '`rooms-per-second`, compared with how fast the same clients create bare pods.',
       'oldest-first': 'How well the order of the pods follows that of the rooms; 1 is perfect.',
-      'api-writes-per-room': 'Writes until the pod runs: status, two Secrets, pod and events. Leases are not counted.',
+      'api-writes-per-room': 'Writes until the pod runs, without Leases and the one policy of the namespace.',
       'operator-rss': 'Resident memory of the operator with all rooms and their pods.',
       'restart-in-sync': 'From starting the operator until it has checked every room.',
       'restart-floor': 'What the API server needs to send all rooms and pods to a client that throws them away.',

@@ -2,8 +2,10 @@
 // What journeys and benchmarks share: rooms made of the real programs, a real browser, and eyes and hands for both.
 
 export * from '@nestri/testing'
+export { startRegistry } from '../../scripts/release/test-registries.mjs'
 export * from './browser.ts'
 export * from './cluster/collection-rig.ts'
+export { startCommand } from './cluster/command.ts'
 export * from './cluster/rom-volume.ts'
 export * from './config.ts'
 export * from './foreign/debian-package.ts'

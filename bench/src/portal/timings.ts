@@ -78,7 +78,7 @@ export async function measureJoins(where: string, site: Site, page: Page, count:
 }
 
 /** From opening the address, with an empty cache, until a loaded cover has the focus. */
-export async function measureFocus(name: string, site: Site, host: Page): Promise<Row> {
+export async function measureFocus(name: string, site: Pick<Site, 'browser'>, host: Page): Promise<Row> {
   await click(host, 'Library')
   const storageState = await host.context().storageState()
   const times: number[] = []

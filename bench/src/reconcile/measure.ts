@@ -33,6 +33,8 @@ export interface Stats {
   settledWrites: number
 }
 
+/** The operator writes it once for a namespace, whatever the number of rooms. */
+const DENY_POLICY = 'nestri-runners'
 const BARE_PODS = 1_000
 const ARRIVALS = 100
 const ARRIVALS_PER_SECOND = 5
@@ -104,8 +106,8 @@ async function measureBurst(
   await report({ burst: burstOf(population.times('burst')) })
   progress('all pods are there; what is left is to say that they run')
   await quiet(operator, rooms)
-  const writesPerRoom = operatorWrites(await api.auditEvents(mark)).length / rooms
-  await report({ writesPerRoom })
+  const writes = operatorWrites(await api.auditEvents(mark)).filter(({ objectRef }) => objectRef?.name !== DENY_POLICY)
+  await report({ writesPerRoom: writes.length / rooms })
 }
 
 function burstOf(times: readonly RoomTimes[]): Stats['burst'] {
@@ -160,7 +162,7 @@ async function relayAvailable(api: ApiServer): Promise<void> {
 }
 
 /** Until the queues have been empty and nobody has worked for a second. */
-async function quiet(operator: OperatorProcess, rooms: number): Promise<void> {
+export async function quiet(operator: OperatorProcess, rooms: number): Promise<void> {
   let sinceMs = performance.now()
   await waitFor(
     async () => {

@@ -27,7 +27,7 @@ export function roomObject(name: string): object {
 }
 
 /** The relay that all rooms use. `port` is where its pods really answer. */
-export function relayObject(port: number): object {
+export function relayObject(port: number, more: object = {}): object {
   return {
     apiVersion: 'nestri.io/v1alpha1',
     kind: 'NestriRelay',
@@ -41,6 +41,7 @@ export function relayObject(port: number): object {
       metrics: { enabled: false },
       // No limit: a room that finds its relay full waits, and would be waited for.
       capacity: { maxRooms: 0, maxParticipants: 10_000 },
+      ...more,
     },
   }
 }

@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run bench:roms`: how soon a streamed ROM answers and what it costs, in turns with a release and with plain RetroArch.
 
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { putFile, scrollingLaggingRom, SMALL_WINDOW } from '@nestri/e2e'
+import {
+  inboundStats,
+  openBrowser,
+  openLauncher,
+  openPage,
+  putFile,
+  scrollingLaggingRom,
+  SMALL_WINDOW,
+} from '@nestri/e2e'
 import { command, type MachineSite, openMachineSite, pressPlay, showsGame, signIn, until } from '@nestri/e2e/library'
 import { RUN_AHEAD_VARIABLE } from '@nestri/roms'
 import type { Page } from 'playwright-core'
@@ -32,7 +43,12 @@ const MOST_OFF_PACE_PERCENT = 5
 type Figure = keyof typeof UNITS
 type Turn = Partial<Record<Figure, number>>
 
-const options = readOptions('roms', [], { starts: 8, seconds: 4, warmUpSeconds: 2 }, process.argv.slice(2))
+const options = readOptions(
+  'roms',
+  ['hand-written'],
+  { starts: 8, seconds: 4, warmUpSeconds: 2 },
+  process.argv.slice(2),
+)
 
 /** Opens a library that has found the ROM, and returns what plays it once. */
 async function openSide(stack: AsyncDisposableStack, prefix: string[]): Promise<() => Promise<Turn>> {
@@ -55,17 +71,37 @@ async function playOnce(site: MachineSite, page: Page): Promise<Turn> {
   return { key: keyMs, 'refresh-wait': refreshWaitMs, 'off-pace': offPacePercent, cpu: cpuPercent, memory: memoryMib }
 }
 
+/** Plays the ROM from a room file. The desktop is small, because 720p60 and a browser fill two slow cores. */
+async function playHandWritten(): Promise<Turn> {
+  await using home = await mkdtempDisposable(join(tmpdir(), 'nestri-bench-'))
+  await putFile(home.path, ROM_FILE, scrollingLaggingRom())
+  const launchCommand = ['retroarch', '--fullscreen', '-L', 'gambatte', join(home.path, ROM_FILE)]
+  const display = { widthPixels: 320, heightPixels: 288 }
+  const spec = { flavor: 'retroarch', runner: { launchCommand }, display, gpu: { mode: 'none' } }
+  const file = { apiVersion: 'nestri.io/v1alpha1', kind: 'NestriRoom', metadata: { name: 'rom' }, spec }
+  await using room = await openLauncher(JSON.stringify(file), { HOME: home.path })
+  await using browser = await openBrowser()
+  const page = await openPage(browser, room.player, SMALL_WINDOW)
+  await until('video', async () => ((await inboundStats(page))?.framesDecoded ?? 0) > 5)
+  await page.locator('.stage').click()
+  await wait(FOLLOW_MS)
+  return { 'off-pace': (await measureStreamed(page)).offPacePercent }
+}
+
 function rowsOf(turns: ReadonlyMap<string, readonly Turn[]>): Row[] {
   const valuesOf = (figure: Figure, side: string): number[] =>
     turns.get(side)?.flatMap((turn) => turn[figure] ?? []) ?? []
   const figures = (Object.keys(UNITS) as Figure[]).flatMap((figure) =>
     [...turns.keys()].flatMap((side) => {
-      const target = figure === 'off-pace' && side === 'ours' ? { target: { value: MOST_OFF_PACE_PERCENT } } : {}
+      const target =
+        figure === 'off-pace' && ['ours', 'hand-written'].includes(side)
+          ? { target: { value: MOST_OFF_PACE_PERCENT } }
+          : {}
       const values = valuesOf(figure, side)
       return values.length === 0 ? [] : valueRow({ name: `${figure} ${side}`, unit: UNITS[figure], ...target }, values)
     }),
   )
-  const ratios = RATIOS.map(([figure, side, other, value]) =>
+  const ratios = RATIOS.filter(([, side]) => turns.has(side)).map(([figure, side, other, value]) =>
     valueRow(
       { name: `ratio ${figure} ${side}/${other}`, unit: 'x', target: { value } },
       valuesOf(figure, side).map((one, round) => one / (valuesOf(figure, other)[round] ?? Number.NaN)),
@@ -74,15 +110,21 @@ function rowsOf(turns: ReadonlyMap<string, readonly Turn[]>): Row[] {
   return [...figures, ...ratios]
 }
 
-await runBench('roms', options, async () => {
-  await using stack = new AsyncDisposableStack()
+/** The sides that the ratios compare. */
+async function openCompared(stack: AsyncDisposableStack): Promise<Record<string, () => Promise<Turn>>> {
   const releaseRoot = setUpLastRelease()
-  const sides = Object.entries({
+  return {
     ours: await openSide(stack, []),
     'no-run-ahead': await openSide(stack, ['env', `${RUN_AHEAD_VARIABLE}=0`]),
     [RELEASE]: await openSide(stack, launcherOf(releaseRoot)),
     plain: async (): Promise<Turn> => ({ key: await measurePlain() }),
-  })
+  }
+}
+
+await runBench('roms', options, async () => {
+  await using stack = new AsyncDisposableStack()
+  const compared = options.only.length === 0 ? await openCompared(stack) : {}
+  const sides = Object.entries({ ...compared, 'hand-written': playHandWritten })
   const turns = new Map(sides.map(([side]): [string, Turn[]] => [side, []]))
   for (let round = 0; round < options.starts; round++) {
     // The order alternates, so that a machine that gets slower favours no side.

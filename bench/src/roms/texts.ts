@@ -17,7 +17,7 @@ export const ROMS_TEXT: BenchText = {
   about: `Chromium plays a Game Boy ROM that a library has found. The ROM scrolls, hums, and shows a button one frame after
 reading it. Today’s programs, the same without run-ahead, and a release take turns. So does \`plain\`: RetroArch with its
 default settings on a local X server, without streaming. The CPU draws its OpenGL. RetroArch can use run-ahead too, and
-then answers a frame sooner.`,
+then answers a frame sooner. \`hand-written\` is the same ROM in a room file without a library, on a desktop of 320x288.`,
   showsSpread: true,
   rows: {
     key: 'From a key press until the browser has the picture. For `plain`, until the X server has it.',

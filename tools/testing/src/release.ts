@@ -10,7 +10,7 @@ import type { RelayHost } from './relay.ts'
  * Clones a commit into `build/` and sets it up with its own scripts, which takes minutes the first time. The result turns
  * a command line for this clone into one for that clone.
  */
-export function setUpRelease(commit: string, goal: 'relay' | 'start'): RelayHost {
+export function setUpRelease(commit: string, goal: 'node' | 'relay' | 'start'): RelayHost {
   const clone = `${ROOT}build/released-${commit}/`
   if (!existsSync(clone)) execFileSync('git', ['clone', '--quiet', '--no-checkout', ROOT, clone])
   execFileSync('git', ['checkout', '--quiet', commit], { cwd: clone })
