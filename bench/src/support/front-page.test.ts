@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
-import { isOneRecording, quotedReports, withPerformance } from './front-page.ts'
+import { FRONT_SECTIONS, isOneRecording, quotedReports, withPerformance } from './front-page.ts'
 import { parseNotes } from '../markdown.ts'
 import { readReports, RESULTS } from '../render.ts'
 import { distributionRow, type Report, valueRow } from '../report.ts'
@@ -26,6 +26,10 @@ test('fills in rounded medians, and leaves the other sections alone', () => {
   )
 })
 
+test("fills in the number of a row's samples", () => {
+  assert.match(withPerformance(PAGE, '{roms: count of key} samples', [report]), /^3 samples$/m)
+})
+
 test('names a figure that is not recorded', () => {
   assert.throws(() => withPerformance(PAGE, '{roms: memory}', [report]), /\{roms: memory\}, which is not recorded/)
 })
@@ -40,10 +44,13 @@ test('figures of two commits, of two machines or of changed sources are not one 
   assert.equal(isOneRecording('{roms: key}', [{ ...first, commit: 'abc1+changes' }]), false)
 })
 
-test("the README's figures come from one commit on one machine", async () => {
-  const template =
-    parseNotes(await readFile(new URL('../../notes.md', import.meta.url), 'utf8')).get('front page') ?? ''
+test("the figures of each of the README's sections come from one commit on one machine", async () => {
+  const notes = parseNotes(await readFile(new URL('../../notes.md', import.meta.url), 'utf8'))
   const reports = await readReports(RESULTS)
-  assert.ok(quotedReports(template, reports).length > 1)
-  assert.ok(isOneRecording(template, reports), 'run npm run bench -- --readme without uncommitted changes')
+  assert.ok(quotedReports(notes.get('front page') ?? '', reports).length > 1)
+  for (const note of Object.keys(FRONT_SECTIONS))
+    assert.ok(
+      isOneRecording(notes.get(note) ?? '', reports),
+      'run npm run bench -- --readme without uncommitted changes',
+    )
 })

@@ -6,6 +6,8 @@ import { significant } from '../stats.ts'
 
 /** `{rooms: cpu ours}` stands for the median of that row, and `{rooms: CPU}` for the CPU that the bench ran on. */
 const PLACEHOLDER = /\{([\w-]+): ([^}]+)\}/g
+/** `{rooms: count of cpu ours}` stands for the number of that row's samples. */
+const COUNT = /^count of /
 
 /** The headings of the sections, each of which is one recording, by the heading of their text in bench/notes.md. */
 export const FRONT_SECTIONS: Readonly<Record<string, string>> = {
@@ -39,8 +41,8 @@ export function withPerformance(
   const filled = template.replaceAll(PLACEHOLDER, (placeholder, bench: string, name: string) => {
     const report = reports.find((one) => one.bench === bench)
     if (report !== undefined && name === 'CPU') return report.machine.cpu
-    const row = report?.rows.find((one) => one.name === name)
-    const value = row?.value ?? row?.p50
+    const row = report?.rows.find((one) => one.name === name.replace(COUNT, ''))
+    const value = COUNT.test(name) ? row?.n : (row?.value ?? row?.p50)
     if (value === undefined) throw new RangeError(`README.md quotes ${placeholder}, which is not recorded`)
     return value < 10 ? String(significant(value, 2)) : value.toFixed(0)
   })

@@ -59,7 +59,8 @@ Chromium slows down more than the window does, so the ratios are better on a slo
     about: `Selkies 2.3.3 streams a desktop to one player without a relay. It runs on the X server that it brings, and sends by
 WebSocket, which is its default. Both stream the same program to the same Chromium, in turns, at 60 frames a second and
 without sound. The test scene and Doom have 800x600 and 3 Mbit/s, by x264. \`1080p\` is an OpenGL game at 6 Mbit/s, which
-the machine's card draws and encodes if it can. \`--only\` takes \`scene\`, \`doom\` and \`1080p\`. ${SPREAD}`,
+the machine's card draws and encodes if it can. On fewer than four cores it is left out, unless \`--only\` names it.
+${SPREAD}`,
     showsSpread: true,
     rows: {
       'glass-to-glass': 'From drawing a frame in the program to showing it in the page.',
