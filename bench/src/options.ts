@@ -62,7 +62,8 @@ export function readOptions(
       : `  --peer NAME    compare only with ${peers.join(' or ')}; may be repeated\n  --viewers N    with --peer: viewers of each server\n`
   const viewerUsage = bench === 'latency' ? '  --viewer native  compare only nestri view with Chromium\n' : ''
   const driverUsage = bench === 'lines' ? '  --driver CARD  encode on the test driver of nvidia, amd or intel\n' : ''
-  const usage = `usage: npm run bench:${bench} -- [options]\n${USAGE}${peerUsage}${viewerUsage}${driverUsage}parts: ${(defaults.peerParts ?? parts).join(', ')}\n`
+  const { peerParts: shownParts } = { peerParts: parts, ...defaults }
+  const usage = `usage: npm run bench:${bench} -- [options]\n${USAGE}${peerUsage}${viewerUsage}${driverUsage}parts: ${shownParts.join(', ')}\n`
   try {
     const options = parseOptions(parts, defaults, argv, peers)
     if (options !== 'help' && options.native && viewerUsage === '')
