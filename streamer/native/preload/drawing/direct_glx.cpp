@@ -4,6 +4,7 @@
 #include "direct_sender.h"
 #include "gl_converter.h"
 #include "hooks.h"
+#include "imports.h"
 
 #include <pthread.h>
 
@@ -20,8 +21,8 @@ constexpr int glxHeight = 0x801E;
 pthread_mutex_t mutex = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP;
 DirectSender sender("NESTRI_DIRECT_OPENGL");
 GlConverter::GetProcAddress getProcAddress = nullptr;
-/// By `BufferUse`.
-bool usesFront[2] = {};
+bool readsFront = false;
+bool drawsFront = false;
 
 /// Our context, for the windows of one display that have one configuration.
 struct Context {
@@ -153,14 +154,48 @@ bool isCurrent(void* display, Surface window) {
   return glx<Surface()>("glXGetCurrentDrawable")() == window && glx<void*()>("glXGetCurrentDisplay")() == display;
 }
 
+void selectBuffer(bool& usesFront, unsigned buffer) {
+  // GL_FRONT_LEFT, GL_FRONT and GL_FRONT_AND_BACK; then GL_BACK_LEFT and GL_BACK. Others are not a window's.
+  const bool isFront = buffer == 0x0400 || buffer == 0x0404 || buffer == 0x0408;
+  if (!isFront && buffer != 0x0402 && buffer != 0x0405)
+    return;
+  pthread_mutex_lock(&mutex);
+  usesFront = isFront;
+  if (isFront && own.unswapped != 0 && isCurrent(own.display, own.unswapped)) {
+    sender.disconnect();
+    inOwnContext(own.unswapped, [] { return own.converter.copyToFront(), true; });
+    own.unswapped = 0;
+  }
+  pthread_mutex_unlock(&mutex);
+}
+
+void linkedReadBuffer(unsigned buffer) {
+  Wrappers<selectReadBuffer>::callLinked("glReadBuffer", buffer);
+}
+
+void linkedDrawBuffer(unsigned buffer) {
+  Wrappers<selectDrawBuffer>::callLinked("glDrawBuffer", buffer);
+}
+
+/// For games that are linked against OpenGL. An export would also replace the pointers of these names that others have.
+[[gnu::constructor]] void hookLinkedCalls() {
+  if (!sender.isOffered())
+    return;
+  redirectOpenGlImport("glReadBuffer", reinterpret_cast<void*>(linkedReadBuffer));
+  redirectOpenGlImport("glDrawBuffer", reinterpret_cast<void*>(linkedDrawBuffer));
+}
+
 /// Needs the mutex.
 bool convertAndPublish(void* display, Surface window) {
-  if (usesFront[0] || usesFront[1] || !isCurrent(display, window) || !sender.isWanted())
+  if (readsFront || drawsFront || !isCurrent(display, window) || !sender.isWanted())
     return false;
   const direct::Offer size{attributeOf(display, window, glxWidth), attributeOf(display, window, glxHeight)};
   uint8_t* const frame = sender.memoryFor(size);
-  if (frame != nullptr && !sender.isApproved())
+  if (frame != nullptr && !sender.isApproved()) {
     own.compared = prepareContext(display, window) ? window : 0;
+    // The game may have loaded its renderer since it started.
+    hookLinkedCalls();
+  }
   if (frame != nullptr && own.compared == window && own.display == display &&
       inOwnContext(window, [&] { return own.converter.convert(size, frame); }))
     return sender.publish();
@@ -181,19 +216,14 @@ bool sendDirectly(const void* swap, void* display, Surface drawable) {
   return isSent;
 }
 
-void selectBuffer(BufferUse use, unsigned buffer) {
-  // GL_FRONT_LEFT, GL_FRONT and GL_FRONT_AND_BACK; then GL_BACK_LEFT and GL_BACK. Others are not a window's.
-  const bool isFront = buffer == 0x0400 || buffer == 0x0404 || buffer == 0x0408;
-  if (!isFront && buffer != 0x0402 && buffer != 0x0405)
-    return;
-  pthread_mutex_lock(&mutex);
-  usesFront[static_cast<int>(use)] = isFront;
-  if (isFront && own.unswapped != 0 && isCurrent(own.display, own.unswapped)) {
-    sender.disconnect();
-    inOwnContext(own.unswapped, [] { return own.converter.copyToFront(), true; });
-    own.unswapped = 0;
-  }
-  pthread_mutex_unlock(&mutex);
+void selectReadBuffer(void (*real)(unsigned), unsigned buffer) {
+  selectBuffer(readsFront, buffer);
+  real(buffer);
+}
+
+void selectDrawBuffer(void (*real)(unsigned), unsigned buffer) {
+  selectBuffer(drawsFront, buffer);
+  real(buffer);
 }
 
 }  // namespace nestri::drawing

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Direct frames for games that draw through GLX (ADR 67). They are converted in a context of our own, so that the
+// Direct frames for games that draw through GLX (ADR 71). They are converted in a context of our own, so that the
 // game's state, object names and errors stay as they are.
 #pragma once
 
@@ -11,9 +11,8 @@ namespace nestri::drawing {
 /// swapped.
 bool sendDirectly(const void* swap, void* display, Surface drawable);
 
-enum class BufferUse { read, draw };
-
-/// Call it before the game selects a buffer. Frames are swapped while it uses the front buffer, which needs them.
-void selectBuffer(BufferUse use, unsigned buffer);
+/// The hooks of glReadBuffer and glDrawBuffer. Frames are swapped while a game uses the front buffer, which needs them.
+void selectReadBuffer(void (*real)(unsigned), unsigned buffer);
+void selectDrawBuffer(void (*real)(unsigned), unsigned buffer);
 
 }  // namespace nestri::drawing

@@ -149,12 +149,6 @@ void glxSwap(void (*real)(void*, Surface), void* display, Surface drawable) {
     real(display, drawable);
 }
 
-template <BufferUse use>
-void glSelect(void (*real)(unsigned), unsigned buffer) {
-  selectBuffer(use, buffer);
-  real(buffer);
-}
-
 void glxSetInterval(void (*)(void*, Surface, int), void*, Surface drawable, int interval) {
   requestInterval(drawable, interval);
 }
@@ -215,8 +209,8 @@ const Hook openGlHooks[] = {
     {"glXSwapIntervalEXT", Wrappers<glxSetInterval>::wrap},
     {"glXSwapIntervalMESA", Wrappers<glxSetCurrentInterval>::wrap},
     {"glXSwapIntervalSGI", Wrappers<glxSetCurrentInterval>::wrap},
-    {"glReadBuffer", Wrappers<glSelect<BufferUse::read>>::wrap},
-    {"glDrawBuffer", Wrappers<glSelect<BufferUse::draw>>::wrap},
+    {"glReadBuffer", Wrappers<selectReadBuffer>::wrap},
+    {"glDrawBuffer", Wrappers<selectDrawBuffer>::wrap},
     {"eglGetProcAddress", Wrappers<eglLookUp>::wrap},
     {"eglSwapBuffers", Wrappers<eglSwap>::wrap},
     {"eglSwapInterval", Wrappers<eglSetInterval>::wrap},
@@ -247,14 +241,6 @@ EXPORT void glXQueryDrawable(void* display, Surface drawable, int attribute, int
 
 EXPORT void glXSwapBuffers(void* display, Surface drawable) {
   return Wrappers<glxSwap>::callLinked(__func__, display, drawable);
-}
-
-EXPORT void glReadBuffer(unsigned buffer) {
-  return Wrappers<glSelect<BufferUse::read>>::callLinked(__func__, buffer);
-}
-
-EXPORT void glDrawBuffer(unsigned buffer) {
-  return Wrappers<glSelect<BufferUse::draw>>::callLinked(__func__, buffer);
 }
 
 EXPORT void* eglGetProcAddress(const char* name) {
