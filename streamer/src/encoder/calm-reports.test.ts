@@ -44,6 +44,12 @@ test('passes every report for ten seconds after a loss, and then merges again', 
   assert.deepEqual([2, 4, 12, 14].map(countIn), [5, 20, 20, 5])
 })
 
+test('a pause after a loss does not use up the reports that pass singly', () => {
+  const all = reports(60, (sinceMs) => (sinceMs === 0 ? { lostBytes: 1_200 } : {}))
+  const passed = merged(all.filter(({ atMs }) => atMs < 4_000 || atMs >= 59_000))
+  assert.equal(passed.filter(({ atMs }) => atMs >= 59_000).length, 20)
+})
+
 const FAULTS: Readonly<Record<string, Fault>> = {
   'a growing queue': (sinceMs) => ({ delayMs: 70 + sinceMs / 2, receivedBytes: BYTES / 2, inFlightBytes: 60_000 }),
   'heavy loss': () => ({ receivedBytes: BYTES * 0.6, lostBytes: BYTES * 0.4 }),

@@ -8,15 +8,18 @@ import type { LinkReport } from '@nestri/protocol'
 const MERGED_MS = 175
 /** Well below the queue that `controlLink` takes for a full connection. */
 const TROUBLE_QUEUE_MS = 10
-/** Long enough for the bitrate to climb back in small steps. */
-const TROUBLE_LASTS_MS = 10_000
+/**
+ * 10 s of sending, in which the bitrate climbs back. `controlLink` needs single reports to see that loss has ended, so
+ * a pause without reports must not count.
+ */
+const TROUBLE_LASTS_REPORTS = 200
 /** The delay without a queue rises by 1 ms a second, to follow drifting clocks and longer routes. */
 const DELAY_DRIFT = 0.001
 
 /** For one connection. */
 export class CalmReports {
   #emptyDelayMs = Infinity
-  #troubledUntilMs = -Infinity
+  #troubledReports = 0
   #passedAtMs = -Infinity
   #takenAtMs = 0
   #held: LinkReport | undefined
@@ -29,9 +32,12 @@ export class CalmReports {
     this.#held = undefined
     this.#emptyDelayMs = Math.min(report.delayMs, this.#emptyDelayMs + sinceMs * DELAY_DRIFT)
     if (report.lostBytes > 0 || report.delayMs - this.#emptyDelayMs > TROUBLE_QUEUE_MS)
-      this.#troubledUntilMs = nowMs + TROUBLE_LASTS_MS
+      this.#troubledReports = TROUBLE_LASTS_REPORTS
     // Merged with calm reports, the trouble would look smaller.
-    if (nowMs < this.#troubledUntilMs) return held === undefined ? [report] : [held, report]
+    if (this.#troubledReports > 0) {
+      this.#troubledReports--
+      return held === undefined ? [report] : [held, report]
+    }
     const merged = held === undefined ? report : merge(held, report)
     if (nowMs - this.#passedAtMs < MERGED_MS) {
       this.#held = merged
