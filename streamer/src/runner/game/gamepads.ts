@@ -3,7 +3,7 @@
 // (native/preload). This needs no privileges and hides the machine's own devices. uinput gamepads are linked into the
 // same folder.
 
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
@@ -56,6 +56,8 @@ export function openGamepads(privateFolder: string): Gamepads {
   try {
     library = installGamepadLibrary(join(folder, ROOT, 'lib'))
   } catch (error) {
+    // After the card's trial, the room makes this folder again.
+    rmSync(folder, { recursive: true, force: true })
     return none(messageOf(error))
   }
   const hotplug = new GamepadHotplug(folder, (error) => process.emitWarning(`gamepads: ${messageOf(error)}`))
