@@ -27,7 +27,7 @@ import { romOfCommand } from './retroarch/roms.ts'
 import { separateSaves } from './retroarch/saves.ts'
 import { withPlainSheets } from './retroarch/sheets.ts'
 import { dropStaleStates, hasAutomaticStates } from './retroarch/states.ts'
-import { pacingOnlyEnv, timingEnv } from './retroarch/timing.ts'
+import { pacingOnlyEnv, timingEnv, wantsToFollowScreen } from './retroarch/timing.ts'
 import { needsNoOpenGl } from './retroarch/video.ts'
 import { sharedFolders, withSharedFolders } from './shared-folders.ts'
 import { acceptSteamLicense, requireNoOtherSteam } from './steam.ts'
@@ -163,7 +163,8 @@ async function retroArchLaunch(options: LauncherOptions, gameFolder: string): Pr
 
 /** Gives a RetroArch without checkpoints the states library, only to pace its frames. Other games stay as they are. */
 function withPacing({ settings, gameEnv, gamepadEnv }: LauncherOptions): Launch['env'] {
-  if (!runs(settings.launchCommand, 'retroarch') || !canLoadStatesLibrary(gamepadEnv)) return (game) => game
+  const isWanted = runs(settings.launchCommand, 'retroarch') && wantsToFollowScreen(gameEnv)
+  if (!isWanted || !canLoadStatesLibrary(gamepadEnv)) return (game) => game
   const pacing = pacingOnlyEnv(gameEnv, settings.audioCaptureMethod === 'alsa')
   return (game) => withStatesLibrary({ ...game, ...pacing }, gamepadEnv)
 }

@@ -45,12 +45,17 @@ function soundBuffer(env: Variables, playsByAlsa: boolean): Variables {
   return playsByAlsa || 'PULSE_LATENCY_MSEC' in env ? {} : SOUND_BUFFER
 }
 
+/** False if the host has switched that off. */
+export function wantsToFollowScreen(env: Variables): boolean {
+  return readBoolean(env[FOLLOW_SCREEN_VARIABLE]) !== false
+}
+
 /** Whether a RetroArch that has started may follow the player's screen. False if its settings cannot be read. */
 export function followsScreen(env: Variables, command: readonly string[]): boolean {
   try {
     const config = new RetroArchConfig(env)
     const hasOwnTimer = Object.entries(OWN_TIMER).every(([key, value]) => config.get(key) === value)
-    const isWanted = readBoolean(env[FOLLOW_SCREEN_VARIABLE]) !== false
+    const isWanted = wantsToFollowScreen(env)
     return (
       isWanted && hasOwnTimer && !readCommand(command).hasOwnConfig && !isOverridden(config, Object.keys(OWN_TIMER))
     )
