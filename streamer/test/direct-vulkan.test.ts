@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An unmodified Vulkan program on a test card hands its frames directly to the encoder process (ADR 67).
+// An unmodified Vulkan program on a test card hands its frames directly to the encoder process (ADR 71).
 
 import assert from 'node:assert/strict'
 import { mkdtempDisposableSync } from 'node:fs'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides when a game's direct frames take the place of an X server's screen (ADR 67). That begins when one of them
+// Decides when a game's direct frames take the place of an X server's screen (ADR 71). That begins when one of them
 // equals the screen, and ends when anybody draws there. For one thread.
 #pragma once
 

@@ -8,7 +8,7 @@ import * as v from 'valibot'
 export const captureSource = v.variant('kind', [
   /** A test pattern that also draws the frame clock (packages/protocol/src/media/frame-clock.ts). */
   v.object({ kind: v.literal('test') }),
-  /** The screen of an X server, including the pointer. At `directSocket`, a game may hand its frames over (ADR 67). */
+  /** The screen of an X server, including the pointer. At `directSocket`, a game may hand its frames over (ADR 71). */
   v.object({ kind: v.literal('x11'), display: name, directSocket: v.exactOptional(name) }),
   /** The first output of the compositor at this socket, including the pointer. */
   v.object({ kind: v.literal('wayland'), display: name }),

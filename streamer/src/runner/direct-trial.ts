@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The trial of direct frames (ADR 67). For each API, a game with the preloaded library plays on the trial's desktop. An
+// The trial of direct frames (ADR 71). For each API, a game with the preloaded library plays on the trial's desktop. An
 // encoder process takes its frames, and decodes its own video.
 
 import { rmSync } from 'node:fs'

@@ -44,7 +44,7 @@ export function gameKindOf({ api, bits }: { api: string; bits: number }): string
   return bits === 32 ? `32-bit ${api}` : api
 }
 
-/** The APIs whose games can hand their frames directly to the encoder (ADR 67). */
+/** The APIs whose games can hand their frames directly to the encoder (ADR 71). */
 export const DIRECT_APIS = ['OpenGL', 'Vulkan'] as const
 export type DirectApi = (typeof DIRECT_APIS)[number]
 

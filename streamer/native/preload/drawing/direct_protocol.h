@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a game hands its frames directly to the encoder process (ADR 67). Both sides include this, in 32 and 64 bits.
+// How a game hands its frames directly to the encoder process (ADR 71). Both sides include this, in 32 and 64 bits.
 //
 // A connection to the encoder's stream socket is one attempt. Either side ends it by closing it.
 //   encoder  an `Offer`, with a file of shared memory whose size is sealed

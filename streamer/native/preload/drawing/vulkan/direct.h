@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Direct frames for games that draw through Vulkan (ADR 67).
+// Direct frames for games that draw through Vulkan (ADR 71).
 //
 // An image whose frame the encoder has goes back to its swapchain unshown, by VK_EXT_swapchain_maintenance1. So the
 // driver still does all acquiring, and the layer uses a queue only while the game presents on it.
