@@ -15,7 +15,10 @@ import { play, type Playing, skip } from './direct3d.support.ts'
 const LINUX = { NESTRI_FLAVOR: 'custom' }
 const GAMES = {
   'Extreme Tux Racer': { ...LINUX, NESTRI_LAUNCH_CMD: '/usr/games/etr' },
-  "SDL's renderer": { ...LINUX, NESTRI_LAUNCH_CMD: '/usr/libexec/installed-tests/SDL2/testgeometry' },
+  "SDL's renderer": {
+    ...LINUX,
+    NESTRI_LAUNCH_CMD: '/usr/libexec/installed-tests/SDL2/testgeometry --geometry 640x360',
+  },
   'Direct3D 11 in Wine': {},
 }
 /** Tux Racer's menu has falling snow, which the median of some frames leaves out. */
@@ -48,7 +51,7 @@ for (const [name, game] of Object.entries(GAMES)) {
     const pictures: number[][] = []
     for (const off of [undefined, { GAME_ENV_DISABLE_NESTRI_DIRECT_FRAMES: '1' }]) {
       const keep = async (room: Playing) => void pictures.push(await stillPicture(room, off === undefined))
-      await play('probe.exe', { ...env, ...off }, keep, binds)
+      await play('probe.exe full=640x360', { ...env, ...off }, keep, binds)
     }
     const db = psnrDb(pictures[0] ?? [], pictures[1] ?? [])
     t.diagnostic(`${db.toFixed(1)} dB`)

@@ -88,7 +88,13 @@ export function overlayRows(sample: OverlayStats): OverlayRow[] {
     ),
     ...(encoder?.renderer === undefined
       ? []
-      : [row('Drawn by', drawnBy(encoder.renderer) + exceptApis(encoder), copiesNote(encoder, stats?.isDirect))]),
+      : [
+          row(
+            'Drawn by',
+            drawnBy(encoder.renderer) + exceptApis(encoder) + (stats?.isDirect === true ? ', direct frames' : ''),
+            copiesNote(encoder, stats?.isDirect),
+          ),
+        ]),
     bitrateRow(sample),
     row('Round trip', ms(sample.rttMs), `To the server and back, over ${sample.protocol ?? 'an unknown protocol'}`),
     row('Loss', percent(sample.lossPercent), 'Lost packets; most are sent again'),

@@ -46,7 +46,8 @@ test('only the given APIs get the socket for direct frames, and the room can swi
   const direct = (env: Record<string, string>) => [env['NESTRI_DIRECT_OPENGL'], env['NESTRI_DIRECT_VULKAN']]
   assert.deepEqual(direct(envOf({})), [undefined, undefined])
   assert.match(direct(envOf({}, {}, false, ['OpenGL'])).join(), /^\/.*\/\.root\/d,$/)
-  assert.equal(direct(envOf({ DISABLE_NESTRI_DIRECT_FRAMES: '1' }, {}, false, ['OpenGL', 'Vulkan'])).join(), ',')
+  for (const yes of ['1', 'true'])
+    assert.equal(direct(envOf({ DISABLE_NESTRI_DIRECT_FRAMES: yes }, {}, false, ['OpenGL', 'Vulkan'])).join(), ',')
   const switchedOff = envOf({ NESTRI_DIRECT_OPENGL: 'off' }, {}, false, ['OpenGL', 'Vulkan'])
   assert.match(direct(switchedOff).join(), /^off,\/.*\/\.root\/d$/)
 })

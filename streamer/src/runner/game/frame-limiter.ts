@@ -4,6 +4,7 @@
 
 import { closeSync, mkdirSync, openSync, readSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { readBoolean } from '@nestri/protocol'
 import type { DirectApi, StreamSettings, StreamStats } from '@nestri/protocol'
 import { DRAWING_LIBRARY } from '../../system/gamepad-library.ts'
 import { refreshHzOf } from '../desktop/refresh-rate.ts'
@@ -70,7 +71,7 @@ export class FrameLimiter implements Disposable {
   ): Variables {
     const refreshHz = refreshHzOf(settings)
     // A room's spec cannot set names that begin with NESTRI_.
-    const apis = game['DISABLE_NESTRI_DIRECT_FRAMES'] === '1' ? [] : directApis
+    const apis = readBoolean(game['DISABLE_NESTRI_DIRECT_FRAMES']) === true ? [] : directApis
     return {
       NESTRI_VSYNC_HZ: String(refreshHz),
       NESTRI_MAX_FPS: String(settings.maxGameFps < 0 ? Math.max(HIGHEST_OWN_FPS, refreshHz) : settings.maxGameFps),
