@@ -19,6 +19,12 @@ constexpr int64_t retryNs = 500'000'000;
 /// The encoder may first have to wait 40 ms for the rest of the frame that was shown.
 constexpr int approvalMs = 100;
 
+/// Null if the variable names no socket.
+const char* socketPathIn(const char* variable) {
+  const char* const path = getenv(variable);
+  return path != nullptr && path[0] == '/' && strlen(path) < sizeof(sockaddr_un::sun_path) ? path : nullptr;
+}
+
 bool sendByte(int socket, char byte) {
   return send(socket, &byte, 1, MSG_NOSIGNAL) == 1;
 }
@@ -26,8 +32,7 @@ bool sendByte(int socket, char byte) {
 }  // namespace
 
 bool DirectSender::isOffered() const {
-  const char* const path = getenv(variable_);
-  return path != nullptr && path[0] == '/' && strlen(path) < sizeof(sockaddr_un::sun_path);
+  return socketPathIn(variable_) != nullptr;
 }
 
 bool DirectSender::isWanted() {
@@ -41,12 +46,13 @@ bool DirectSender::isWanted() {
 }
 
 void DirectSender::connect() {
-  if (!isOffered())
+  const char* const path = socketPathIn(variable_);
+  if (path == nullptr)
     return disconnect();
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
-  strncpy(address.sun_path, getenv(variable_), sizeof address.sun_path - 1);
+  strncpy(address.sun_path, path, sizeof address.sun_path - 1);
   socket_ = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (::connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
+  if (socket_ < 0 || ::connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
     return disconnect();
   state_ = State::connected;
 }

@@ -7,7 +7,7 @@
 #include <string.h>
 
 /// Calls a function with the types of its declaration in OpenGL ES, which are those of OpenGL.
-#define GL(name) reinterpret_cast<decltype(&name)>(lookUp(#name))
+#define GL(name) reinterpret_cast<decltype(&(name))>(lookUp(#name))
 
 namespace nestri::drawing {
 namespace {

@@ -219,9 +219,8 @@ TEST_CASE("a direct frame equals a captured one, with the pointer, and leaves th
 
 TEST_CASE("a frame that is painted onto the screen keeps its colours") {
   const direct::Offer size{16, 2};
-  std::mt19937 random(1);
-  for (int colours = 0; colours < 300; ++colours) {
-    const std::vector<uint32_t> pixels(16, random() & 0xFFFFFF);
+  for (uint32_t rgb = 0; rgb <= 0xFFFFFF; rgb += 54'321) {
+    const std::vector<uint32_t> pixels(16, rgb);
     const auto* const row = reinterpret_cast<const uint8_t*>(pixels.data());
     std::vector<uint8_t> bytes(size.frameBytes());
     convertRowsPlainly({row, row, 16, &bytes[0], &bytes[16], &bytes[32], &bytes[40]});

@@ -84,7 +84,7 @@ bool frontHasFrame(int widthPx, int heightPx) {
 }
 
 bool corruptSharedMemory() {
-  static std::mt19937 random(1);
+  std::mt19937 random(frame);
   std::ifstream maps("/proc/self/maps");
   for (std::string line; std::getline(maps, line);) {
     void* first = nullptr;

@@ -11,8 +11,8 @@
 #include <gst/video/video.h>
 
 #include <filesystem>
+#include <memory>
 #include <mutex>
-#include <optional>
 #include <thread>
 
 namespace nestri::test {
@@ -75,7 +75,7 @@ class DirectRoom {
 
   explicit DirectRoom(const std::string& format = "I420") {
     REQUIRE(mkdtemp(folder.data()) != nullptr);
-    display_.emplace(sizeText(), std::vector<std::string>{"-fbdir", folder});
+    display_ = std::make_unique<Display>(sizeText(), std::vector<std::string>{"-fbdir", folder});
     x11 = xcb_connect(display_->name().c_str(), nullptr);
     root = screenOf(x11, 0)->root;
     options_.source = {.kind = SourceOptions::Kind::x11, .display = display_->name(), .directSocket = socket()};
@@ -114,10 +114,11 @@ class DirectRoom {
     const char* const program = std::getenv("NESTRI_DIRECT_GAME");
     const char* const library = std::getenv("NESTRI_DRAWING_LIBRARY");
     REQUIRE_MESSAGE((program != nullptr && library != nullptr), "meson test names the game and the library");
-    game.emplace(std::vector<std::string>{"env", "DISPLAY=" + display_->name(), std::string("LD_PRELOAD=") + library,
-                                          "NESTRI_DIRECT_OPENGL=" + socket(), "NESTRI_VSYNC_HZ=" + std::to_string(kFps),
-                                          "force_gl_renderer=" + renderer, "LP_NUM_THREADS=1", program,
-                                          std::to_string(kScreen.widthPx), std::to_string(kScreen.heightPx)});
+    game.reset();
+    game = std::make_unique<Process>(std::vector<std::string>{
+        "env", "DISPLAY=" + display_->name(), std::string("LD_PRELOAD=") + library, "NESTRI_DIRECT_OPENGL=" + socket(),
+        "NESTRI_VSYNC_HZ=" + std::to_string(kFps), "force_gl_renderer=" + renderer, "LP_NUM_THREADS=1", program,
+        std::to_string(kScreen.widthPx), std::to_string(kScreen.heightPx)});
     readWindow();
   }
 
@@ -166,7 +167,7 @@ class DirectRoom {
   xcb_connection_t* x11 = nullptr;
   xcb_window_t root = 0;
   xcb_window_t window = 0;
-  std::optional<Process> game;
+  std::unique_ptr<Process> game;
 
  private:
   static std::string sizeText() { return std::to_string(kScreen.widthPx) + "x" + std::to_string(kScreen.heightPx); }
@@ -176,7 +177,7 @@ class DirectRoom {
     return pictures_.size();
   }
 
-  std::optional<Display> display_;
+  std::unique_ptr<Display> display_;
   SessionOptions options_;
   Timeline timeline_;
   FrameSlot slot_{kFps};

@@ -25,7 +25,8 @@ class Process {
     if (pid_ == 0) {
       prctl(PR_SET_PDEATHSIG, SIGKILL);
       dup2(output[1], 1);
-      dup2(open("/dev/null", O_WRONLY), 2);
+      if (const int nowhere = open("/dev/null", O_WRONLY); nowhere >= 0)
+        dup2(nowhere, 2);
       std::vector<char*> raw;
       for (const std::string& argument : arguments)
         raw.push_back(const_cast<char*>(argument.c_str()));
