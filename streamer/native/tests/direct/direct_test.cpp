@@ -151,7 +151,7 @@ Descriptor takeOffer(int socket, const std::string& path) {
   alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control{};
   msghdr message{.msg_iov = &data, .msg_iovlen = 1, .msg_control = control.data(), .msg_controllen = control.size()};
   REQUIRE(recvmsg(socket, &message, 0) == sizeof offer);
-  return Descriptor(*reinterpret_cast<int*>(CMSG_DATA(CMSG_FIRSTHDR(&message))));
+  return Descriptor(*reinterpret_cast<int*>(control.data() + CMSG_LEN(0)));
 }
 
 }  // namespace
