@@ -23,7 +23,7 @@ const GAMES = {
 }
 /** Tux Racer's menu has falling snow, which the median of some frames leaves out. */
 const LOOKS = 9
-/** A mirrored picture, or one with swapped colours, is below 25 dB in each of these games. */
+/** Two runs differ by their snow and by the encoder's noise. */
 const MIN_PSNR_DB = 38
 
 async function stillPicture({ page, info }: Playing, isDirect: boolean): Promise<number[]> {
