@@ -3,13 +3,13 @@
 // direct frames as through Xvfb.
 
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as wait } from 'node:timers/promises'
 import { openTestGpu } from '@nestri/gpu-drivers'
 import { waitFor } from '@nestri/runtime'
 import { look, showsPicture } from '../support/game-picture.ts'
 import { START_MS } from '../support/pc/runner.ts'
+import { cardInImage } from './card-in-image.support.ts'
 import { play, type Playing, skip } from './direct3d.support.ts'
 
 const LINUX = { NESTRI_FLAVOR: 'custom' }
@@ -45,9 +45,8 @@ function psnrDb(first: readonly number[], second: readonly number[]): number {
 for (const [name, game] of Object.entries(GAMES)) {
   test(`${name} looks the same with direct frames as through Xvfb`, { skip }, async (t) => {
     using gpu = await openTestGpu(['nvidia-h200'], {}, { draws: true })
-    const drivers = Object.entries(gpu.env).map(([key, value]) => [key, value.replace(gpu.folder, '/usr/src')] as const)
-    const binds = { '/usr/src': gpu.folder, '/dev/nvidia0': join(gpu.folder, 'root/dev/nvidia0') }
-    const env = { ...Object.fromEntries(drivers), ...game, NESTRI_CAPTURE: 'auto', RESOLUTION: '640x360' }
+    const { env: ofCard, binds } = cardInImage(gpu)
+    const env = { ...ofCard, ...game, RESOLUTION: '640x360' }
     const pictures: number[][] = []
     for (const off of [undefined, { GAME_ENV_DISABLE_NESTRI_DIRECT_FRAMES: '1' }]) {
       const keep = async (room: Playing) => void pictures.push(await stillPicture(room, off === undefined))

@@ -3,19 +3,17 @@
 // prefix, so each must cope with the libraries that the one before it had.
 
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { openTestGpu } from '@nestri/gpu-drivers'
 import { START_MS } from '../support/pc/runner.ts'
 import { probeShows } from '../support/pc/screen.ts'
+import { cardInImage } from './card-in-image.support.ts'
 import { BLUE, drawsAt60, GREEN, play, RED, shows, skip } from './direct3d.support.ts'
 import type { Playing } from './direct3d.support.ts'
 
 test('WineD3D draws on a card whose Vulkan refuses a swapchain, and the status says why', { skip }, async () => {
   using gpu = await openTestGpu(['nvidia-h200'], {}, { draws: true })
-  const drivers = Object.entries(gpu.env).map(([name, value]) => [name, value.replace(gpu.folder, '/usr/src')] as const)
-  const env = { ...Object.fromEntries(drivers), NESTRI_CAPTURE: 'auto' }
-  const binds = { '/usr/src': gpu.folder, '/dev/nvidia0': join(gpu.folder, 'root/dev/nvidia0') }
+  const { env, binds } = cardInImage(gpu)
   const showsProbe = async ({ page, lines, info }: Playing) => {
     await probeShows(page, { background: 'blue', isDxvk: false }, START_MS)
     assert.equal((await info())?.encoder?.renderer, 'NVIDIA test card')

@@ -3,19 +3,18 @@
 // them, and whether their frames arrive whole.
 
 import assert from 'node:assert/strict'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { openTestGpu } from '@nestri/gpu-drivers'
 import { readBarClock } from '../support/index.ts'
+import { cardInImage } from './card-in-image.support.ts'
 import { holdsRate, play, skip } from './drawing.support.ts'
 
 test('vkcube plays at 60 Hz on a card whose Vulkan refuses a swapchain, and the status says why', {
   skip,
 }, async () => {
   using gpu = await openTestGpu(['nvidia-h200'], {}, { draws: true })
-  const drivers = Object.entries(gpu.env).map(([name, value]) => [name, value.replace(gpu.folder, '/usr/src')] as const)
-  const binds = { '/usr/src': gpu.folder, '/dev/nvidia0': join(gpu.folder, 'root/dev/nvidia0') }
-  await using room = await play('vkcube', { ...Object.fromEntries(drivers), NESTRI_CAPTURE: 'auto' }, binds)
+  const { env, binds } = cardInImage(gpu)
+  await using room = await play('vkcube', env, binds)
   const { drawing = [], eglDrawing = [] } = (await room.info())?.encoder ?? {}
   assert.deepEqual(
     [...drawing, ...eglDrawing].map(({ api, onGpu, detail }) => [api, onGpu, detail]),
