@@ -1,36 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench:backup`: the time and memory of a backup, beside those of 0.2.0 in turns. For a cluster, folders stand
-// for the volumes and a local shell for their pods. The API server is left out, which only makes the ratio stricter.
+// `npm run bench:backup`: the time and memory of a backup. For a cluster, folders stand for the volumes and a local
+// shell for their pods. The API server is left out.
 
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { appendFileSync, cpSync, mkdirSync, mkdtempDisposableSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, mkdtempDisposableSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { baseEnv, ROOT } from '@nestri/e2e'
-import { linkReleasedTar } from '@nestri/homes/released-tar'
 import { readOptions, wants } from './options.ts'
 import { valueRow } from './report.ts'
 import type { Row } from './report.ts'
 import { progress, runBench } from './support/run-bench.ts'
 
-const BASELINE = { commit: '8462e147', mostRatio: 1.3 }
 const MAX_MEMORY_MIB = 300
 const HOMES = ['ada', 'bob']
 const MIB = 1024 ** 2
-/** What a backup imports of the release. Its other packages are today's. */
-const RELEASED = ['local', 'operator', 'packages/homes']
 /** Unlike VmHWM, `maxRSS` would start at the size of the bench, from which the process is forked. */
 const PRINT_PEAK = `data:text/javascript,import { readFileSync } from 'node:fs';
   process.on('exit', () => console.log(readFileSync('/proc/self/status', 'utf8').split('VmHWM:')[1]))`
-const VOLUMES = 'cli/test/backup/volumes.ts'
+/** As `nestri` starts it. */
 const SMALL_HEAP = '--max-semi-space-size=1'
-/** Node's arguments before the file, with the options that each release's `nestri` gives. They run in a data home. */
+/** Node's arguments before the backup's file. They run in a data home. */
 const COMMANDS = {
-  machine: (root: string) => [...(root === ROOT ? [SMALL_HEAP] : []), join(root, 'cli/src/machine/backup-main.ts')],
-  cluster: (root: string) => [SMALL_HEAP, join(root, VOLUMES), 'nestri/homes'],
+  machine: [SMALL_HEAP, join(ROOT, 'cli/src/machine/backup-main.ts')],
+  cluster: [SMALL_HEAP, join(ROOT, 'cli/test/backup/volumes.ts'), 'nestri/homes'],
 }
-type Command = (root: string) => string[]
 
 const options = readOptions(
   'backup',
@@ -59,8 +54,8 @@ function halfRandom(bytes: number): Buffer {
   return Buffer.concat([randomBytes(bytes / 2), Buffer.alloc(bytes / 2, 'level 9\n')])
 }
 
-function backUp(root: string, command: Command, data: string, file: string): { seconds: number; peakMiB: number } {
-  const args = ['--conditions=source', '--import', PRINT_PEAK, ...command(root), file]
+function backUp(command: readonly string[], data: string, file: string): { seconds: number; peakMiB: number } {
+  const args = ['--conditions=source', '--import', PRINT_PEAK, ...command, file]
   const startMs = performance.now()
   const env = { ...baseEnv(), XDG_DATA_HOME: data }
   const peakKiB = Number.parseInt(String(execFileSync(process.execPath, args, { cwd: data, env, stdio: 'pipe' })), 10)
@@ -68,47 +63,30 @@ function backUp(root: string, command: Command, data: string, file: string): { s
 }
 
 /** A `first` backup has no earlier file to list, and a `nightly` one has. */
-function measure(name: string, command: Command, data: string, released: string): Row[] {
-  const files = { ours: join(data, 'ours.tar.gz'), baseline: join(data, 'baseline.tar.gz') }
+function measure(name: string, command: readonly string[], data: string): Row[] {
+  const file = join(data, 'backup.tar.gz')
   return ['first', 'nightly'].flatMap((kind) => {
     progress(`${name} ${kind}`)
-    const pairs = Array.from({ length: options.starts }, () => {
-      if (kind === 'first') for (const file of Object.values(files)) rmSync(file, { force: true })
+    const runs = Array.from({ length: options.starts }, () => {
+      if (kind === 'first') rmSync(file, { force: true })
       execFileSync('sync', ['--file-system', data])
-      return {
-        ours: backUp(ROOT, command, data, files.ours),
-        baseline: backUp(released, command, data, files.baseline),
-      }
+      return backUp(command, data, file)
     })
-    const seconds = pairs.map(({ ours }) => ours.seconds)
-    const ratios = pairs.map(({ ours, baseline }) => ours.seconds / baseline.seconds)
-    const memoryShares = pairs.map(({ ours }) => ours.peakMiB / MAX_MEMORY_MIB)
+    const seconds = runs.map((run) => run.seconds)
+    const memoryShares = runs.map(({ peakMiB }) => peakMiB / MAX_MEMORY_MIB)
     return [
       valueRow({ name: `time ${name} ${kind}`, unit: 's' }, seconds),
-      valueRow({ name: `ratio ${name} ${kind}`, unit: 'x', target: { value: BASELINE.mostRatio } }, ratios),
       valueRow({ name: `memory ${name} ${kind}`, unit: 'x', target: { value: 1 } }, memoryShares),
     ]
   })
 }
 
 await runBench('backup', options, async () => {
-  // Inside the clone, where its imports are found.
-  mkdirSync(join(ROOT, 'build'), { recursive: true })
-  using released = mkdtempDisposableSync(join(ROOT, 'build/backup-'))
-  const input = execFileSync('git', ['archive', BASELINE.commit, 'package.json', ...RELEASED], {
-    cwd: ROOT,
-    maxBuffer: Infinity,
-  })
-  execFileSync('tar', ['-xC', released.path], { input })
-  linkReleasedTar(released.path)
-  cpSync(join(ROOT, VOLUMES), join(released.path, VOLUMES))
-  mkdirSync(join(released.path, 'node_modules/@nestri'), { recursive: true })
-  symlinkSync('../../packages/homes', join(released.path, 'node_modules/@nestri/homes'))
   return Object.entries(FILLERS).flatMap(([size, fill]) => {
     using data = mkdtempDisposableSync(join(tmpdir(), 'nestri-bench-'))
     for (const home of HOMES) fill(join(data.path, 'nestri/homes', home))
     return Object.entries(COMMANDS)
       .filter(([place]) => wants(options, place))
-      .flatMap(([place, command]) => measure(`${place} ${size}`, command, data.path, released.path))
+      .flatMap(([place, command]) => measure(`${place} ${size}`, command, data.path))
   })
 })

@@ -135,12 +135,10 @@ are pressed in the page come back as cells in the frame.`,
     bench: 'codecs',
     title: 'A change of codec',
     command: 'npm run bench:codecs',
-    about: `Chromium plays 720p30 from software encoders. A player who decodes only VP8 joins and leaves. Today’s programs
-and a release’s take turns.`,
+    about: `Chromium plays 720p30 from software encoders. A player who decodes only VP8 joins and leaves.`,
     showsSpread: true,
     rows: {
       'pause at change': 'The longest time without a new frame.',
-      ratio: 'Today’s divided by the release’s, in each pair.',
     },
     plots: [],
   },
@@ -158,7 +156,7 @@ one CPU, publisher and receivers on the other.`,
         'The same for a loop that only encrypts the packets with OpenSSL and calls `sendto` for each.',
       'segmented-gcm-limit': 'The same with one `sendmsg` for all packets of a frame to one viewer (UDP_SEGMENT).',
       'relay-cpu-over-release':
-        "`relay-cpu-per-packet` divided by that of 8462e147's relay, measured in turns. Only with the part `release`.",
+        "`relay-cpu-per-packet` divided by that of the previous release's relay, measured in turns. Only with the part `release`.",
       'relay-cpu-over-segmented-limit': '`relay-cpu-per-packet` divided by `segmented-gcm-limit`.',
       delivered: 'Packets that arrived.',
       'player-forward-latency':

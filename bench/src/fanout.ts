@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { openRelay, type RelayHost, setUpRelease } from '@nestri/e2e'
+import { openRelay, previousRecording, type RelayHost, setUpRelease } from '@nestri/e2e'
 import { readOptions, wants } from './options.ts'
 import { measureRound, PEERS, type Round, roundRows } from './peers/compare.ts'
 import { distributionRow, type Row, valueRow } from './report.ts'
@@ -38,7 +38,7 @@ const options = readOptions(
 )
 
 /** Only if it is named, because its first set-up compiles that release's media worker. */
-const release = options.only.includes('release') ? setUpRelease('8462e147', 'relay') : undefined
+const release = options.only.includes('release') ? setUpRelease(previousRecording().commit, 'relay') : undefined
 
 interface Pair {
   cpuUs?: number

@@ -9,15 +9,11 @@ import * as pc from '@nestri/e2e/pc'
 import type { Page } from 'playwright-core'
 import { readOptions, wants } from './options.ts'
 import { type Row, valueRow } from './report.ts'
-import { launcherOf } from './sessions/games.ts'
-import { comparePairs, type Times } from './starts/pairs.ts'
-import { LAST_RELEASE, setUpLastRelease } from './support/checkout.ts'
 import { progress, runBench } from './support/run-bench.ts'
 import { withCluster } from './support/with-cluster.ts'
 
 const DEFAULTS = { starts: 3, seconds: 1, warmUpSeconds: 0 }
-const RELEASE_PAIRS = 8
-const options = readOptions('windows', ['machine', 'release', 'cluster'], DEFAULTS, process.argv.slice(2))
+const options = readOptions('windows', ['machine', 'cluster'], DEFAULTS, process.argv.slice(2))
 
 interface Library {
   site: Site
@@ -76,26 +72,6 @@ async function onMachine(): Promise<Row[]> {
   return await measure('machine', { ...library, foldersOf })
 }
 
-async function besideRelease(): Promise<Row[]> {
-  const releaseRoot = setUpLastRelease()
-  await using system = await pc.openDebian13(64)
-  await using ours = await pc.openPcLibrary(system, fill)
-  await using released = await pc.openPcLibrary(
-    { ...system, prefix: [...system.prefix, ...launcherOf(releaseRoot)] },
-    fill,
-  )
-  const turn = async ({ site, host }: pc.PcLibrary): Promise<Times> => ({
-    'play again': await playOnce(site, host, 'Tiny'),
-  })
-  return await comparePairs({
-    release: LAST_RELEASE,
-    pairs: options.quick ? 1 : RELEASE_PAIRS,
-    mostRatio: 0.7,
-    ours: async () => await turn(ours),
-    released: async () => await turn(released),
-  })
-}
-
 async function onCluster(suite: Suite): Promise<Row[]> {
   await using cluster = await pc.openPcCluster(suite, 2, fill)
   return await measure('cluster', { ...cluster, foldersOf: async (person) => [await cluster.homeOf(person)] })
@@ -107,7 +83,6 @@ await runBench('windows', options, async (save) => {
     return []
   }
   const rows = wants(options, 'machine') ? await onMachine() : []
-  if (wants(options, 'release')) rows.push(...(await besideRelease()))
   await save(rows)
   return wants(options, 'cluster') ? [...rows, ...(await withCluster(onCluster))] : rows
 })

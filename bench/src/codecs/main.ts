@@ -1,37 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run bench:codecs`: how long a player's video pauses when the room changes its codec for another player.
 
-import {
-  longestPauseMs,
-  openBrowser,
-  openPage,
-  openRelay,
-  type RelayHost,
-  setUpRelease,
-  showsNewFrames,
-  SMALL_WINDOW,
-  X11_CLOCK,
-} from '@nestri/e2e'
+import { longestPauseMs, openBrowser, openPage, openRelay, showsNewFrames, SMALL_WINDOW, X11_CLOCK } from '@nestri/e2e'
 import { SIGNALING_VERSION } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { inviteClaims } from '@nestri/testing'
 import { readOptions } from '../options.ts'
-import { comparePairs, type Times } from '../starts/pairs.ts'
-import { LAST_RELEASE, openRunnerOf } from '../support/checkout.ts'
+import { openOwnRunner } from '../support/own-runner.ts'
 import { expectingRestarts } from '../support/restarts.ts'
-import { runBench } from '../support/run-bench.ts'
+import { measureWarm, runBench, type Times } from '../support/run-bench.ts'
 
 const ROOM = 'codecs'
-const MOST_RATIO = 0.6
 const DEADLINE_MS = 30_000
 
 const options = readOptions('codecs', [], { starts: 8, seconds: 1, warmUpSeconds: 0 }, process.argv.slice(2))
 
-/** The pauses with the programs of `release`, or of this checkout. */
-async function measure(release?: RelayHost): Promise<Times> {
-  await using relay = await openRelay({}, undefined, release)
+async function measure(): Promise<Times> {
+  await using relay = await openRelay()
   const settings = { FRAMERATE: '30', NESTRI_LAUNCH_CMD: `${X11_CLOCK} --fps 30` }
-  await using _runner = await openRunnerOf(release, relay, ROOM, settings)
+  await using _runner = await openOwnRunner(relay, ROOM, settings)
   await using browser = await openBrowser()
   const page = await openPage(browser, await relay.link(ROOM, 'player'), SMALL_WINDOW)
   await showsNewFrames(page, 'video', DEADLINE_MS)
@@ -56,13 +43,4 @@ async function measure(release?: RelayHost): Promise<Times> {
   }))
 }
 
-await runBench('codecs', options, async () => {
-  const release = setUpRelease(LAST_RELEASE, 'start')
-  return await comparePairs({
-    release: LAST_RELEASE,
-    pairs: options.starts,
-    mostRatio: MOST_RATIO,
-    ours: async () => await measure(),
-    released: async () => await measure(release),
-  })
-})
+await runBench('codecs', options, async () => await measureWarm(options.starts, measure))

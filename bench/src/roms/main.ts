@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench:roms`: how soon a streamed ROM answers and what it costs, in turns with a release and with plain RetroArch.
+// `npm run bench:roms`: how soon a streamed ROM answers and what it costs, in turns with plain RetroArch.
 
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -20,24 +20,13 @@ import type { Page } from 'playwright-core'
 import { readOptions } from '../options.ts'
 import { type Row, valueRow } from '../report.ts'
 import { measurePlayed } from '../sessions/cost.ts'
-import { launcherOf, ROM_FILE, shareRom } from '../sessions/games.ts'
-import { LAST_RELEASE as RELEASE, setUpLastRelease } from '../support/checkout.ts'
+import { ROM_FILE, shareRom } from '../sessions/games.ts'
 import { progress, runBench } from '../support/run-bench.ts'
 import { measurePlain, measureStreamed } from './key-to-picture.ts'
 
 /** The page needs a few reports to move the frames to its refresh. */
 const FOLLOW_MS = 3_000
 const UNITS = { key: 'ms', 'refresh-wait': 'ms', 'off-pace': '%', cpu: '% of a core', memory: 'MiB' } as const
-/** The figure, the side, the side that it is divided by, and the largest ratio that meets the target. */
-const RATIOS = [
-  ['key', 'ours', RELEASE, 0.45],
-  ['key', 'no-run-ahead', RELEASE, 0.8],
-  ['key', 'ours', 'plain', 1],
-  ['refresh-wait', 'ours', RELEASE, 0.5],
-  ['cpu', 'ours', RELEASE, 0.6],
-  ['cpu', 'no-run-ahead', RELEASE, 0.6],
-  ['memory', 'ours', RELEASE, 0.8],
-] as const
 const MOST_OFF_PACE_PERCENT = 5
 
 type Figure = keyof typeof UNITS
@@ -101,22 +90,16 @@ function rowsOf(turns: ReadonlyMap<string, readonly Turn[]>): Row[] {
       return values.length === 0 ? [] : valueRow({ name: `${figure} ${side}`, unit: UNITS[figure], ...target }, values)
     }),
   )
-  const ratios = RATIOS.filter(([, side]) => turns.has(side)).map(([figure, side, other, value]) =>
-    valueRow(
-      { name: `ratio ${figure} ${side}/${other}`, unit: 'x', target: { value } },
-      valuesOf(figure, side).map((one, round) => one / (valuesOf(figure, other)[round] ?? Number.NaN)),
-    ),
-  )
-  return [...figures, ...ratios]
+  const ratios = valuesOf('key', 'ours').map((ms, round) => ms / (valuesOf('key', 'plain')[round] ?? Number.NaN))
+  if (ratios.length === 0) return figures
+  return [...figures, valueRow({ name: 'ratio key ours/plain', unit: 'x', target: { value: 1 } }, ratios)]
 }
 
-/** The sides that the ratios compare. */
+/** The sides that are compared. */
 async function openCompared(stack: AsyncDisposableStack): Promise<Record<string, () => Promise<Turn>>> {
-  const releaseRoot = setUpLastRelease()
   return {
     ours: await openSide(stack, []),
     'no-run-ahead': await openSide(stack, ['env', `${RUN_AHEAD_VARIABLE}=0`]),
-    [RELEASE]: await openSide(stack, launcherOf(releaseRoot)),
     plain: async (): Promise<Turn> => ({ key: await measurePlain() }),
   }
 }

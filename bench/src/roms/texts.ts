@@ -15,7 +15,7 @@ export const ROMS_TEXT: BenchText = {
   title: 'A streamed ROM',
   command: 'npm run bench:roms',
   about: `Chromium plays a Game Boy ROM that a library has found. The ROM scrolls, hums, and shows a button one frame after
-reading it. Today’s programs, the same without run-ahead, and a release take turns. So does \`plain\`: RetroArch with its
+reading it. Sessions with and without run-ahead take turns. So does \`plain\`: RetroArch with its
 default settings on a local X server, without streaming. The CPU draws its OpenGL. RetroArch can use run-ahead too, and
 then answers a frame sooner. \`hand-written\` is the same ROM in a room file without a library, on a desktop of 320x288.`,
   showsSpread: true,

@@ -28,11 +28,6 @@ export interface Session extends Played {
 const ROM_TITLE = 'Scroll'
 export const ROM_FILE: string = `games/roms/gb/${ROM_TITLE}.gb`
 
-/** A command that runs the launcher of `root` in place of ours. */
-export function launcherOf(root: string): string[] {
-  return ['bash', '-c', 'to=$1; shift; exec "${@/#"$0"/"$to"}"', `${ROOT}local/`, `${root}local/`]
-}
-
 /** The default room. `unwatchedPercent` is that of runner and sound server, before the first player. */
 export async function measureDoom(timing: Timing): Promise<Session> {
   await using home = await mkdtempDisposable(join(tmpdir(), 'nestri-bench-'))

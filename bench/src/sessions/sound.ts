@@ -14,8 +14,8 @@ import { pause } from '@nestri/runtime'
 import type { JSHandle, Page } from 'playwright-core'
 import { type Row, valueRow } from '../report.ts'
 import { median } from '../stats.ts'
-import { openRunnerOf } from '../support/checkout.ts'
 import { buildNativePrograms, nativeProgram } from '../support/native-programs.ts'
+import { openOwnRunner } from '../support/own-runner.ts'
 import { type Press, recordPresses } from './sound-probe.ts'
 
 const ROOM = 'beep'
@@ -58,7 +58,7 @@ export function soundRows(runs: readonly SoundFigures[]): Row[] {
 export async function measureSound(): Promise<SoundFigures> {
   await buildNativePrograms()
   await using relay = await openRelay()
-  await using _runner = await openRunnerOf(undefined, relay, ROOM, {
+  await using _runner = await openOwnRunner(relay, ROOM, {
     NESTRI_LAUNCH_CMD: nativeProgram('beep-game'),
     RESOLUTION: '320x240',
     FRAMERATE: '60',

@@ -35,11 +35,10 @@ export const WINDOWS_TEXT: BenchText = {
   about: `A new person plays a Direct3D 11 test game twice, and then the same game with 20 GiB in 50,000 sparse files. DXVK
 draws it on the CPU, in a stream of 640x360. \`machine\` is an ordinary user's sandbox on Debian 13, whose template of
 Wine is already built. \`cluster\` is a restricted pod of \`runner-windows\`, with the image on the node and a local
-volume. In the part \`release\`, one person plays on the machine with today's programs and a release's in turns. It needs root.`,
+volume. It needs root.`,
   rows: {
     play: "From the command Play to the game's first decoded frame.",
     ratio: 'Of two starts by the same person.',
-    'ratio play': "Today's divided by the release's, in each pair.",
     home: "The person's home and layers after that game's session. On a cluster, that includes the copies of saves.",
   },
   plots: [],

@@ -3,7 +3,7 @@
 
 import { click, command, control, type Site, signIn, until, urlOf } from '@nestri/e2e/library'
 import type { Page } from 'playwright-core'
-import type { Times } from './pairs.ts'
+import type { Times } from '../support/run-bench.ts'
 
 /** The titles of the games, by the name of their row. */
 export const TITLES = { rom: 'Scroll', doom: 'Freedoom' } as const

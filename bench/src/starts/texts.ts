@@ -3,36 +3,29 @@
 
 import type { BenchText, Headline } from '../markdown.ts'
 
-const ROWS = {
-  play: 'From Play to the first frame in which the game moves. The home exists.',
-  ratio: 'Today’s divided by the release’s, in each pair.',
-}
+const ROWS = { play: 'From Play to the first frame in which the game moves. The home exists.' }
 
 export const STARTS_HEADLINES: readonly Headline[] = ['starts', 'starts-cluster'].flatMap((bench) => [
-  { bench, row: 'play rom ours', label: 'From Play to the first moving frame of a ROM' },
-  { bench, row: 'play doom ours', label: 'The same for Doom' },
+  { bench, row: 'play rom', label: 'From Play to the first moving frame of a ROM' },
+  { bench, row: 'play doom', label: 'The same for Doom' },
 ])
 
 export const STARTS_TEXTS: readonly BenchText[] = [
   {
     bench: 'starts',
-    title: 'Play and joining',
+    title: 'Play on one machine',
     command: 'npm run bench:starts',
-    about: `Chromium starts a Game Boy ROM and Doom in a library on one machine, and joins a room that somebody plays. Today’s
-programs and a release’s take turns, each with its own launcher, relay, runner and page. The brackets show the smallest and the largest pair.`,
+    about: `Chromium starts a Game Boy ROM and Doom in a library on one machine. The brackets show the fastest and the
+slowest start.`,
     showsSpread: true,
-    rows: {
-      ...ROWS,
-      join: 'From opening the connection of a loaded page to its first frame. A turn is the median of five joins.',
-      'open-link': 'The same from opening the link, with an empty cache.',
-    },
+    rows: ROWS,
     plots: [],
   },
   {
     bench: 'starts-cluster',
     title: 'Play on a cluster',
     command: 'sudo npm run bench:starts -- --only cluster',
-    about: `The same games on the cluster of \`npm run up\`. Each side has its own chart, operator, portal and relay, and its images are on the node.`,
+    about: `The same games on the cluster of \`npm run up\`. The images are on the node.`,
     showsSpread: true,
     rows: ROWS,
     plots: [],

@@ -32,6 +32,21 @@ export async function runBench(
   await save(rows)
 }
 
+/** Milliseconds by the name of a row. */
+export type Times = Readonly<Record<string, number>>
+
+/** The rows of `count` measurements, after one that warms the caches. */
+export async function measureWarm(count: number, measure: () => Promise<Times>): Promise<Row[]> {
+  const times = new Map<string, number[]>()
+  for (let turn = 0; turn <= count; turn++) {
+    for (const [name, ms] of Object.entries(await measure())) {
+      progress(`turn ${turn}, ${name}: ${Math.round(ms)} ms`)
+      if (turn > 0) times.set(name, [...(times.get(name) ?? []), ms])
+    }
+  }
+  return [...times].map(([name, values]) => valueRow({ name, unit: 'ms' }, values))
+}
+
 /** A line about what is going on, with the time since the start of the program. */
 export function progress(text: string): void {
   process.stderr.write(`[${(performance.now() / 1000).toFixed(1).padStart(6)} s] ${text}\n`)

@@ -4,10 +4,9 @@
 import { copyFileSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { putFile, setUpRelease, startRegistry } from '@nestri/e2e'
+import { putFile, ROOT, setUpRelease, startRegistry } from '@nestri/e2e'
 import type { BenchOptions } from '../options.ts'
 import { type Row, valueRow } from '../report.ts'
-import { rootOf } from '../support/checkout.ts'
 import { progress } from '../support/run-bench.ts'
 import { timeNestri } from './command.ts'
 
@@ -29,7 +28,7 @@ function writeBuild(folder: string, { files, bytes }: { files: number; bytes: nu
 }
 
 export async function measurePushes({ starts, quick }: BenchOptions): Promise<Row[]> {
-  const releaseRoot = rootOf(setUpRelease(RELEASE, 'node'))
+  const [, [releaseRoot]] = setUpRelease(RELEASE, 'node').command('', [ROOT])
   await using stack = new AsyncDisposableStack()
   const { path: HOME } = stack.use(mkdtempDisposableSync(join(tmpdir(), 'nestri-bench-')))
   const registry = stack.adopt(await startRegistry(join(HOME, 'registry')), async ({ stop }) => await stop())
