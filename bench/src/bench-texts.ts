@@ -68,8 +68,6 @@ are pressed in the page come back as cells in the frame.`,
       'pad-to-game':
         'From pressing a gamepad’s button to a program in the room reading it. Up to 4 ms pass before the page looks.',
       'pli-to-idr': 'From a viewer reporting a lost frame (PLI) to the first packet of a key frame.',
-      'bitrate-step': 'What the runner sends in the 500 ms after its target falls from 6 to 2 Mbit/s.',
-      'bitrate-step key frames': 'Key frames that this causes.',
       'runner-cpu':
         'All processes of the runner except desktop and game: its main process, the encoder process and the sound server.',
       'x-server-cpu': 'Xvfb and its window manager.',

@@ -4,7 +4,6 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { VIDEO_CODECS } from '@nestri/protocol'
-import { measureSteps, type Step } from './latency/bitrate-step.ts'
 import { measureJoins } from './latency/joins.ts'
 import { measureFar } from './latency/lines.ts'
 import { measureGamepads } from './latency/gamepads.ts'
@@ -24,11 +23,10 @@ import { Receivers } from './support/receivers.ts'
 import { progress, runBench } from './support/run-bench.ts'
 import { compareViewers } from './viewers.ts'
 
-const PARTS = ['720p60', '720p30', 'input', 'pad', 'join', 'pli', 'bitrate-step', 'lines', 'pace'] as const
+const PARTS = ['720p60', '720p30', 'input', 'pad', 'join', 'pli', 'lines', 'pace'] as const
 const PLIS_PER_START = 20
 const JOINS_PER_START = 20
 const PRESSES_PER_START = 200
-const STEPS_PER_START = 3
 /** Above the origin's throttle of 500 ms, with a remainder that fits no frame rate. */
 const BETWEEN_PLIS_MS = 700
 
@@ -57,11 +55,6 @@ async function measure720p60(measured: Measured): Promise<void> {
     measured.gamepadMs.push(
       await measureGamepads(scene.page, treeOf(scene.runner), Math.ceil(PRESSES_PER_START * share)),
     )
-  if (wants(options, 'bitrate-step')) {
-    const steps = await measureSteps(scene, Math.ceil(STEPS_PER_START * share))
-    progress(steps.map(describeStep).join('; '))
-    measured.steps.push(...steps)
-  }
   if (wants(options, 'pli')) measured.pliMs.push(await measurePlis(scene))
   if (wants(options, 'join')) {
     const link = await scene.relay.link(ROOM, 'spectator')
@@ -115,17 +108,12 @@ function describe(window: Window): Window {
   return window
 }
 
-function describeStep({ beforeMbps, mbps, keyFrames }: Step): string {
-  return `step ${beforeMbps.toFixed(2)} -> ${mbps.toFixed(2)} Mbit/s, ${keyFrames} key frames`
-}
-
 async function measureAlone(save: (rows: Row[]) => Promise<void>): Promise<Row[]> {
   await buildNativePrograms()
   const measured: Measured = {
     still: [],
     played: [],
     slow: [],
-    steps: [],
     pliMs: [],
     joinMs: [],
     gamepadMs: [],

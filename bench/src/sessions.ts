@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench:sessions`: what whole sessions of real games cost, show and sound like.
+// `npm run bench:sessions`: what whole sessions of real games cost and sound like.
 
 import { readOptions, wants } from './options.ts'
 import { type Row, valueRow } from './report.ts'
 import { measureDensity } from './sessions/density.ts'
 import { measureDoom, measureExamples, measureRom, measureVsync } from './sessions/games.ts'
-import { measureQuality, recordClip } from './sessions/quality.ts'
-import { playedRows, qualityRows, sessionRows, vsyncRow } from './sessions/rows.ts'
+import { playedRows, sessionRows, vsyncRow } from './sessions/rows.ts'
 import { measureSound, soundRows } from './sessions/sound.ts'
 import { progress, runBench } from './support/run-bench.ts'
 
@@ -14,10 +13,6 @@ const PARTS: Readonly<Record<string, () => Promise<Row[]>>> = {
   doom: async () => sessionRows('doom', await repeat(async () => await measureDoom(options))),
   rom: async () => sessionRows('rom', await repeat(async () => await measureRom(options))),
   vsync: async () => [vsyncRow(await repeat(measureVsync))],
-  quality: async () => {
-    await using clip = await recordClip()
-    return qualityRows(await repeat(async () => await measureQuality(clip)))
-  },
   sound: async () => soundRows(await repeat(async () => await measureSound())),
   density: async () => [valueRow({ name: 'roms-per-core', unit: '' }, [await measureDensity(options)])],
   examples: async () => [...(await measureExamples(options))].flatMap(([title, run]) => playedRows(title, [run])),

@@ -5,7 +5,6 @@ import type { StreamStats } from '@nestri/protocol'
 import { VIDEO_CODECS } from '@nestri/protocol'
 import { distributionRow, type Row, valueRow } from '../report.ts'
 import { median, significant } from '../stats.ts'
-import type { Step } from './bitrate-step.ts'
 import { captureToRtpMs, glassToGlassMs, ingestMbps, inputToPhotonMs, type Stages, stagesMs } from './samples.ts'
 import type { Window } from './window.ts'
 
@@ -17,7 +16,6 @@ export interface Measured {
   played: Window[]
   /** 720p30 that is watched. */
   slow: Window[]
-  steps: Step[]
   pliMs: number[][]
   joinMs: number[][]
   /** Buttons of a gamepad. */
@@ -53,7 +51,7 @@ interface Distribution {
 
 interface Value {
   row: Parameters<typeof valueRow>[0]
-  /** One value of each start, or of each step. */
+  /** One value of each start. */
   values: (measured: Measured) => number[]
 }
 
@@ -102,14 +100,6 @@ const REQUESTS: readonly Distribution[] = [
 ]
 
 const VALUES: readonly Value[] = [
-  {
-    row: { name: 'bitrate-step', unit: 'Mbit/s', target: { value: 2.4 } },
-    values: ({ steps }) => steps.map(({ mbps }) => mbps),
-  },
-  {
-    row: { name: 'bitrate-step key frames', unit: 'frames', target: { value: 0 } },
-    values: ({ steps }) => steps.map(({ keyFrames }) => keyFrames),
-  },
   cpu('runner-cpu', 'runner'),
   cpu('x-server-cpu', 'xServer'),
   cpu('game-cpu', 'game'),

@@ -16,7 +16,6 @@ import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
 import { listProcesses, type ProcessInfo, processTree } from '../processes.ts'
 import { Tap } from '../support/tap.ts'
-import { openTargetProxy, type TargetProxy } from '../support/target-proxy.ts'
 
 export const ROOM = 'bench'
 const WORKERS = 2
@@ -24,7 +23,6 @@ const WORKERS = 2
 export interface Scene extends AsyncDisposable {
   relay: Relay
   runner: Program
-  proxy: TargetProxy
   browser: Browser
   /** The player's page; its stage was clicked, so that keys go to the room. */
   page: Page
@@ -35,13 +33,11 @@ export interface Scene extends AsyncDisposable {
 export async function openScene(framerateFps: number, gameFlags = `--fps ${framerateFps}`): Promise<Scene> {
   await using stack = new AsyncDisposableStack()
   const relay = stack.use(await openRelay({ NESTRI_WORKERS: String(WORKERS) }))
-  const proxy = stack.use(await openTargetProxy(relay.port))
   const runner = stack.use(
     await openRunner(relay, {
       room: ROOM,
       game: `${X11_CLOCK} ${gameFlags}`,
       env: {
-        RELAY_URL: `ws://127.0.0.1:${proxy.port}`,
         FRAMERATE: String(framerateFps),
         VIDEO_BITRATE: '6000',
         VIDEO_BITRATE_MAX: '6000',
@@ -54,7 +50,7 @@ export async function openScene(framerateFps: number, gameFlags = `--fps ${frame
   await play(page)
   const tap = stack.use(await Tap.open(relay.mediaPort, WORKERS))
   const kept = stack.move()
-  return { relay, runner, proxy, browser, page, tap, [Symbol.asyncDispose]: async () => await kept.disposeAsync() }
+  return { relay, runner, browser, page, tap, [Symbol.asyncDispose]: async () => await kept.disposeAsync() }
 }
 
 /** Waits for the first frame and takes mouse and keyboard. */

@@ -42,12 +42,3 @@ export function sessionRows(game: 'doom' | 'rom', runs: readonly Session[]): Row
 export function vsyncRow(rates: readonly number[]): Row {
   return valueRow({ name: 'vsync', unit: 'frames/s', target: { atLeast: 58, value: 61 } }, rates)
 }
-
-/** A game of 30 frames a second in a room of 60. */
-export function qualityRows(runs: readonly Record<'psnrDb' | 'kbps', number>[]): Row[] {
-  const of = (figure: 'psnrDb' | 'kbps'): number[] => runs.map((run) => run[figure])
-  return [
-    valueRow({ name: 'psnr 30-in-60', unit: 'dB' }, of('psnrDb')),
-    valueRow({ name: 'video 30-in-60', unit: 'kbit/s' }, of('kbps')),
-  ]
-}

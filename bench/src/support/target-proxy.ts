@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stands between a runner and its relay on `WS /runner`: passes everything on, and can put a target bitrate of its own
-// in place of the relay's, at a moment that is known.
+// in place of the relay's.
 
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
@@ -9,10 +9,8 @@ import { WebSocket, WebSocketServer } from 'ws'
 
 export interface TargetProxy extends AsyncDisposable {
   port: number
-  /** Sends a target and holds the relay's back from now on. Returns the Unix ms at which it was sent. */
-  setTarget: (bitrateKbps: number) => number
-  /** Lets the relay's targets through again. */
-  release: () => void
+  /** Sends a target and holds the relay's back from now on. */
+  setTarget: (bitrateKbps: number) => void
   /** Asks for the second rendition; 0 stops it. */
   setSecond: (bitrateKbps: number) => void
   /** The runner's stats since the last call. */
@@ -58,13 +56,9 @@ export async function openTargetProxy(relayPort: number): Promise<TargetProxy> {
       holding = true
       const message: RelayToRunner = { type: 'target-bitrate', bitrateKbps, reason: 'bench' }
       runner?.send(JSON.stringify(message))
-      return performance.timeOrigin + performance.now()
     },
     setSecond: (bitrateKbps) => runner?.send(JSON.stringify({ type: 'second-rendition', bitrateKbps })),
     takeStats: () => stats.splice(0),
-    release: () => {
-      holding = false
-    },
     [Symbol.asyncDispose]: async () => {
       for (const client of server.clients) client.terminate()
       const closed = once(server, 'close')
