@@ -115,12 +115,6 @@ are pressed in the page come back as cells in the frame.`,
         kind: 'distribution',
         rows: ['join', 'pli-to-idr'],
       },
-      {
-        file: 'bench-cpu',
-        title: 'CPU at 720p60, percent of one core',
-        kind: 'bars',
-        rows: ['runner-cpu 720p60', 'relay-cpu 720p60', 'x-server-cpu 720p60', 'game-cpu 720p60', 'browser-cpu 720p60'],
-      },
     ],
   },
   ...LINES_TEXTS,
@@ -138,7 +132,6 @@ are pressed in the page come back as cells in the frame.`,
     rows: {
       'pause at change': 'The longest time without a new frame.',
     },
-    plots: [],
   },
   ...ROOM_TEXTS,
   {
@@ -162,12 +155,6 @@ one CPU, publisher and receivers on the other.`,
       'player-forward-ratio': 'How much longer that takes with 50 spectators than with none.',
     },
     plots: [
-      {
-        file: 'bench-fanout-cpu',
-        title: 'CPU per delivered packet, 50 viewers',
-        kind: 'bars',
-        rows: ['relay-cpu-per-packet', 'sendto-gcm-limit', 'segmented-gcm-limit'],
-      },
       {
         file: 'bench-fanout-latency',
         title: 'Time of a frame inside the relay, towards the player',
@@ -193,14 +180,6 @@ server runs on one CPU, publisher and receivers on the other.`,
       ratio: 'Ours divided by theirs, in each turn.',
       delivered: 'Packets that arrived.',
     },
-    plots: [
-      {
-        file: 'bench-peers',
-        title: 'CPU per delivered packet, 30 viewers',
-        kind: 'bars',
-        rows: ['relay-cpu-per-packet ours', 'relay-cpu-per-packet janus', 'relay-cpu-per-packet livekit'],
-      },
-    ],
   },
   {
     bench: 'hop',
@@ -242,7 +221,6 @@ Everybody is signed in and has a stream of events open.`,
       'memory-extra': 'The portal’s peak memory, above that with four games.',
       memory: 'The portal’s peak resident memory.',
     },
-    plots: [],
   },
   WAITS_TEXT,
   {
@@ -286,27 +264,5 @@ tenth room gets a runner on the other side.`,
       quiet: 'What a relay receives while nothing changes.',
       'quiet-cpu': 'CPU time of a relay while nothing changes.',
     },
-    shown: / 50 relays,/,
-    plots: [
-      {
-        file: 'bench-directory-heal',
-        title: 'Split healed to the same table on every relay, slowest of three',
-        kind: 'growth',
-        rows: directoryRows('heal'),
-      },
-      {
-        file: 'bench-directory-bytes',
-        title: 'What comes in at a relay while viewers come and go',
-        kind: 'growth',
-        rows: directoryRows('played'),
-      },
-    ],
   },
 ]
-
-/** Rows of all sizes of the mesh. */
-function directoryRows(what: string): string[] {
-  return [10, 100, 1000, 10000].flatMap((rooms) =>
-    [3, 10, 20, 50].map((relays) => `${what} ${relays} relays, ${rooms} rooms`),
-  )
-}

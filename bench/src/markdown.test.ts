@@ -21,7 +21,6 @@ const report: Report = {
     ]),
     valueRow({ name: 'cpu', unit: '% of a core', target: { value: 60 } }, [30]),
     valueRow({ name: 'heal 3 relays, 10 rooms', unit: 'ms' }, [30]),
-    valueRow({ name: 'heal 50 relays, 10 rooms', unit: 'ms' }, [900]),
   ],
 }
 const texts = [
@@ -33,15 +32,8 @@ const texts = [
     rows: { join: 'From click to frame.', 'join again': 'The same later.' },
     plots: [
       { file: 'bench-join', title: 'Join & see', kind: 'distribution' as const, rows: ['join'] },
-      { file: 'bench-cpu', title: 'CPU', kind: 'bars' as const, rows: ['cpu', 'gone'] },
-      { file: 'bench-none', title: 'None', kind: 'bars' as const, rows: ['gone'] },
-      { file: 'bench-stage', title: 'Stages', kind: 'stages' as const, rows: ['join'] },
-      {
-        file: 'bench-heal',
-        title: 'Heal',
-        kind: 'growth' as const,
-        rows: ['heal 3 relays, 10 rooms', 'heal 50 relays, 10 rooms'],
-      },
+      { file: 'bench-none', title: 'None', kind: 'distribution' as const, rows: ['gone'] },
+      { file: 'bench-stage', title: 'Stages', kind: 'stages' as const, rows: ['join', 'gone'] },
     ],
   },
 ]
@@ -139,16 +131,15 @@ test('a missed target without a note says that its cause is not known', () => {
 
 test('an SVG exists for every plot that has rows, and only for those', () => {
   const files = renderPlots(texts, [report])
-  assert.deepEqual([...files.keys()], ['bench-join.svg', 'bench-cpu.svg', 'bench-stage.svg', 'bench-heal.svg'])
+  assert.deepEqual([...files.keys()], ['bench-join.svg', 'bench-stage.svg'])
   for (const svg of files.values()) {
     assert.match(svg, /^<svg xmlns="http:\/\/www.w3.org\/2000\/svg"/)
     assert.match(svg, /prefers-color-scheme:dark/)
     assert.doesNotMatch(svg, /NaN|undefined|Infinity/)
   }
   assert.match(files.get('bench-join.svg') ?? '', /Join &amp; see/)
-  assert.match(files.get('bench-heal.svg') ?? '', /ms over relays/)
   const page = renderReadme(sources())
-  assert.match(page, /img\/bench-cpu\.svg/)
+  assert.match(page, /img\/bench-stage\.svg/)
   assert.doesNotMatch(page, /bench-none/)
 })
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders docs/benchmarks.md, its plots and bench/README.md from reports and notes. Pure and deterministic.
 
-import { barPlot, distributionPlot, type GrowthSeries, growthPlot, stagePlot } from './plots.ts'
+import { distributionPlot, stagePlot } from './plots.ts'
 import { describeTarget, misses, type Report, type Row } from './report.ts'
 import { significant } from './stats.ts'
 
@@ -10,8 +10,7 @@ export interface Plot {
   /** Name of the file without `.svg`. */
   file: string
   title: string
-  /** `growth` wants rows that are called `what 10 sizes, series`. */
-  kind: 'distribution' | 'bars' | 'stages' | 'growth'
+  kind: 'distribution' | 'stages'
   rows: readonly string[]
 }
 
@@ -24,11 +23,9 @@ export interface BenchText {
   about: string
   /** What each row measures, by the beginning of its name; the longest that fits counts. */
   rows: Readonly<Record<string, string>>
-  /** Rows that the page shows, where they are so many that the plots say more; the others stay in bench/results. */
-  shown?: RegExp
   /** Whether single values are followed by the range of their starts. */
   showsSpread?: true
-  plots: readonly Plot[]
+  plots?: readonly Plot[]
 }
 
 /** A row that docs/benchmarks.md shows. */
@@ -130,7 +127,7 @@ function summary(text: BenchText, report: Report, { headlines, notes }: Sources)
 function renderBench(text: BenchText, report: Report, notes: ReadonlyMap<string, string>): string {
   const { cpu, cores, memoryGib, kernel, system, node, date } = report.machine
   const machine = `${cpu}, ${cores} cores, ${memoryGib} GiB, Linux ${kernel}, ${system}, Node ${node.slice(1)}`
-  const plots = text.plots
+  const plots = (text.plots ?? [])
     .filter((plot) => plotRows(plot, report).length > 0)
     .map(({ file, title }) => `![${title}](../docs/img/${file}.svg)`)
   return paragraphs([
@@ -145,9 +142,8 @@ function renderBench(text: BenchText, report: Report, notes: ReadonlyMap<string,
 }
 
 function resultTable(text: BenchText, rows: readonly Row[]): string {
-  const shown = rows.filter(({ name, target }) => target !== null || text.shown?.test(name) !== false)
-  const meanings = shown.map(({ name }) => meaningOf(text, name))
-  const cells = shown.map((row, i) => [
+  const meanings = rows.map(({ name }) => meaningOf(text, name))
+  const cells = rows.map((row, i) => [
     row.name,
     (row.ok === false ? `**${resultOf(row)}**` : resultOf(row)) + spreadOf(text, row),
     row.target === null ? '' : describeTarget(row.target),
@@ -191,7 +187,7 @@ function missedTargets(missed: readonly Row[], notes: ReadonlyMap<string, string
 /** The SVG of each plot whose rows exist, by file name. */
 export function renderPlots(texts: readonly BenchText[], reports: readonly Report[]): Map<string, string> {
   const files = new Map<string, string>()
-  for (const { bench, plots } of texts) {
+  for (const { bench, plots = [] } of texts) {
     const report = reports.find((candidate) => candidate.bench === bench)
     for (const plot of report === undefined ? [] : plots) {
       const rows = plotRows(plot, report)
@@ -220,18 +216,5 @@ function draw({ kind, title }: Plot, rows: readonly Row[]): string {
         unit,
         rows.map(({ name, p50 = 0 }) => ({ name: name.replace(/^stage /, ''), value: significant(p50, 3) })),
       )
-    case 'bars':
-      return barPlot(
-        title,
-        rows.map(({ name, value, p50 }) => ({ name, unit, value: value ?? p50 ?? 0 })),
-      )
-    case 'growth':
-      return growthPlot(title, /\d+ (\w+),/.exec(rows[0]?.name ?? '')?.[1] ?? '', unit, seriesOf(rows))
   }
-}
-
-function seriesOf(rows: readonly Row[]): GrowthSeries[] {
-  const series = Map.groupBy(rows, ({ name }) => name.split(', ')[1] ?? '')
-  const sizeOf = ({ name }: Row): number => Number(/\d+/.exec(name)?.[0])
-  return [...series].map(([name, each]) => ({ name, points: each.map((row) => [sizeOf(row), row.value ?? 0]) }))
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The plots of docs/benchmarks.md: distributions of several rows over one axis, bars, one stacked bar of
-// stages, and growth over the size of something. Pure: figures in, SVG text out.
+// The plots of the benchmark pages: distributions of several rows over one axis, and one stacked bar of stages.
+// Pure: figures in, SVG text out.
 
 import { element, label, polyline, svgDocument } from './svg.ts'
 
@@ -43,32 +43,6 @@ export function distributionPlot(title: string, unit: string, series: readonly D
   return svgDocument(WIDTH, height, title, shapes)
 }
 
-export interface Bar {
-  name: string
-  value: number
-  unit: string
-}
-
-/** Horizontal bars of one unit. */
-export function barPlot(title: string, bars: readonly Bar[]): string {
-  const left = 230
-  const rowHeight = 30
-  const bottom = 44 + bars.length * rowHeight
-  const unit = bars[0]?.unit ?? ''
-  const ticks = axisTicks(Math.max(...bars.map(({ value }) => value)))
-  const end = ticks.at(-1) ?? 1
-  const x = (value: number): number => left + (value / end) * (WIDTH - left - 70)
-  const shapes = [label(title, { x: 16, y: 22, class: 'title' }), ...xAxis(ticks, x, bottom, unit)]
-  bars.forEach(({ name, value }, i) => {
-    const y = 42 + i * rowHeight
-    shapes.push(label(name, { x: left - 10, y: y + 15, 'text-anchor': 'end' }))
-    const widthPx = Math.max(1, x(value) - left)
-    shapes.push(element('rect', { x: left, y, width: widthPx, height: 20, rx: 2, class: 's0 fill' }))
-    shapes.push(label(String(value), { x: x(value) + 6, y: y + 15 }))
-  })
-  return svgDocument(WIDTH, bottom + 44, title, shapes)
-}
-
 /** One bar made of the medians of consecutive stages. */
 export function stagePlot(title: string, unit: string, stages: readonly { name: string; value: number }[]): string {
   const total = stages.reduce((sum, { value }) => sum + value, 0)
@@ -91,53 +65,6 @@ export function stagePlot(title: string, unit: string, stages: readonly { name: 
     from += value
   })
   return svgDocument(WIDTH, top + 90, title, shapes)
-}
-
-export interface GrowthSeries {
-  name: string
-  /** Size and figure, both above 0, by size. */
-  points: readonly (readonly [number, number])[]
-}
-
-/** Figures over the size of something, both axes logarithmic: what grows by a power is a straight line. */
-export function growthPlot(title: string, sizes: string, unit: string, series: readonly GrowthSeries[]): string {
-  const height = 360
-  const [top, bottom] = [52 + 18 * Math.ceil(series.length / 2), height - 44]
-  const points = series.flatMap((each) => each.points)
-  const xs = [...new Set(points.map(([size]) => size))].sort((a, b) => a - b)
-  const ys = decades(points.map(([, figure]) => figure))
-  const x = logScale(xs, [LEFT + 16, WIDTH - RIGHT - 16])
-  const y = logScale(ys, [bottom, top])
-  const shapes = [label(title, { x: LEFT, y: 22, class: 'title' }), ...legend(series.map(({ name }) => name))]
-  for (const tick of ys) {
-    shapes.push(element('line', { x1: LEFT, x2: WIDTH - RIGHT, y1: y(tick), y2: y(tick), class: 'grid' }))
-    const text = tick >= 1_000 ? `${tick / 1_000}k` : String(tick)
-    shapes.push(label(text, { x: LEFT - 8, y: y(tick) + 4, 'text-anchor': 'end', class: 'quiet' }))
-  }
-  for (const tick of xs) {
-    shapes.push(label(String(tick), { x: x(tick), y: bottom + 20, 'text-anchor': 'middle', class: 'quiet' }))
-  }
-  const axes = `${unit} over ${sizes}`
-  shapes.push(label(axes, { x: WIDTH - RIGHT, y: bottom + 36, 'text-anchor': 'end', class: 'quiet' }))
-  series.forEach((each, i) => {
-    const line = each.points.map(([size, figure]) => [x(size), y(figure)] as const)
-    shapes.push(polyline(line, { class: `s${i % COLOURS} line` }))
-  })
-  return svgDocument(WIDTH, height, title, shapes)
-}
-
-/** Powers of ten around all values. */
-function decades(values: readonly number[]): number[] {
-  const first = Math.floor(Math.log10(Math.min(...values)))
-  const last = Math.max(first + 1, Math.ceil(Math.log10(Math.max(...values))))
-  return Array.from({ length: last - first + 1 }, (_, i) => 10 ** (first + i))
-}
-
-/** Where a value lies between the ends of a logarithmic axis with these marks. */
-function logScale(marks: readonly number[], [from, to]: readonly [number, number]): (value: number) => number {
-  const least = Math.log(marks[0] ?? 1)
-  const range = Math.log(marks.at(-1) ?? 1) - least || 1
-  return (value) => from + ((Math.log(value) - least) / range) * (to - from)
 }
 
 /** Round axis marks from 0 to at least `most`, about six of them. */

@@ -36,7 +36,6 @@ With several viewers, the room has 30 frames a second. The first seat then has a
       'video-after': 'Until the last gap of over 250 ms between frames has ended.',
       'full-size-after': 'From the end of the fault until the video has its full size.',
     },
-    plots: [],
   },
   {
     bench: 'lines-selkies',
@@ -48,6 +47,5 @@ their default settings. Frames are read from the browser's screen.`,
       stale: 'Time in which the frame on the screen is over 100 ms later than on the clean connection.',
       oldest: 'The most that it was later.',
     },
-    plots: [],
   },
 ]

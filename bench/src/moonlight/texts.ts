@@ -24,5 +24,4 @@ watches the same session. Then it decodes behind the proxy of \`bench:lines\`, w
     decoded: 'Frames that FFmpeg decodes without an error, of those that the gateway sent.',
     stale: 'Time in which the newest such frame is over 100 ms later than on the clean connection.',
   },
-  plots: [],
 }

@@ -27,5 +27,4 @@ then answers a frame sooner. \`hand-written\` is the same ROM in a room file wit
     memory: 'The same, as proportional set size.',
     ratio: 'One side divided by the other, in each round.',
   },
-  plots: [],
 }

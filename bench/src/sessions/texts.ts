@@ -24,7 +24,6 @@ case. The targets are for a machine without a GPU.`,
     ...SOUND_TEXTS,
     'roms-per-core': 'Played sessions on one core that all keep their full speed. Measured once.',
   },
-  plots: [],
 }
 
 export const WINDOWS_TEXT: BenchText = {
@@ -40,5 +39,4 @@ volume. It needs root.`,
     ratio: 'Of two starts by the same person.',
     home: "The person's home and layers after that game's session. On a cluster, that includes the copies of saves.",
   },
-  plots: [],
 }

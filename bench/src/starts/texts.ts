@@ -19,7 +19,6 @@ export const STARTS_TEXTS: readonly BenchText[] = [
 slowest start.`,
     showsSpread: true,
     rows: ROWS,
-    plots: [],
   },
   {
     bench: 'starts-cluster',
@@ -28,7 +27,6 @@ slowest start.`,
     about: `The same games on the cluster of \`npm run up\`. The images are on the node.`,
     showsSpread: true,
     rows: ROWS,
-    plots: [],
   },
   {
     bench: 'starts-gpu',
@@ -37,6 +35,5 @@ slowest start.`,
     about: `The same games on one machine with NVIDIA's test driver, once the card's verdict is stored. The CPU draws them.`,
     showsSpread: true,
     rows: ROWS,
-    plots: [],
   },
 ]

@@ -19,5 +19,4 @@ plays. With 1,000 games it also has 50 rooms. Its pods have no logs.`,
     report: 'The same for `nestri report`.',
     'play-to-pod': 'From the page sending Play until the session’s pod exists.',
   },
-  plots: [],
 }
