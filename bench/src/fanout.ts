@@ -8,14 +8,14 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { openRelay, previousRecording, type RelayHost, setUpRelease } from '@nestri/e2e'
 import { readOptions, wants } from './options.ts'
-import { measureRound, PEERS, type Round, roundRows } from './peers/compare.ts'
+import { measureRound, PEERS, roundRows } from './peers/compare.ts'
 import { distributionRow, type Row, valueRow } from './report.ts'
 import { median } from './stats.ts'
 import { cpuPerPacket, SETTLE_MS } from './support/cpu-per-packet.ts'
 import { buildNativePrograms, nativeProgram } from './support/native-programs.ts'
 import { Publisher } from './support/publisher.ts'
 import { differencesMs, Receivers } from './support/receivers.ts'
-import { progress, runBench } from './support/run-bench.ts'
+import { measureStarts, runBench } from './support/run-bench.ts'
 
 const ROOM = 'bench'
 /** 17 packets of 1200 bytes, 60 times a second: 10 Mbit/s. */
@@ -163,24 +163,16 @@ async function compareWithPeers(save: (rows: Row[]) => Promise<void>): Promise<R
   const { seconds, warmUpSeconds, peers } = options
   const viewers = options.viewers ?? (options.quick ? PEER_VIEWERS.quick : PEER_VIEWERS.full)
   const conditions = { viewers, seconds, warmUpSeconds, serverCpu: RELAY_CPU, clientCpu: OTHER_CPU }
-  const rounds: Round[] = []
-  for (let i = 0; i < options.starts; i++) {
-    progress(`round ${i + 1} of ${options.starts}`)
-    rounds.push(await measureRound(peers, { stream: STREAM, joinsAtOnce: JOINS_AT_ONCE, ...conditions }))
-    await save(roundRows(rounds))
-  }
-  return roundRows(rounds)
+  const measure = async () => await measureRound(peers, { stream: STREAM, joinsAtOnce: JOINS_AT_ONCE, ...conditions })
+  return await measureStarts(options, save, measure, roundRows)
 }
 
 async function measurePairs(save: (rows: Row[]) => Promise<void>): Promise<Row[]> {
-  const pairs: Pair[] = []
-  for (let i = 0; i < options.starts; i++) {
-    progress(`pair ${i + 1} of ${options.starts}`)
-    const pair = await measurePair()
-    pairs.push({ ...pair, releaseCpuUs: release && (await measurePair(release)).cpuUs })
-    await save(rowsOf(pairs))
-  }
-  return rowsOf(pairs)
+  const measure = async (): Promise<Pair> => ({
+    ...(await measurePair()),
+    releaseCpuUs: release && (await measurePair(release)).cpuUs,
+  })
+  return await measureStarts(options, save, measure, rowsOf)
 }
 
 await buildNativePrograms()

@@ -14,7 +14,7 @@ import { buildNativePrograms } from './support/native-programs.ts'
 import { Publisher } from './support/publisher.ts'
 import { differencesMs, Receivers } from './support/receivers.ts'
 import { expectingRestarts } from './support/restarts.ts'
-import { progress, runBench } from './support/run-bench.ts'
+import { measureStarts, runBench } from './support/run-bench.ts'
 
 const ROOM = 'bench'
 /** 9 packets of 1200 bytes, 60 times a second: about 5 Mbit/s. */
@@ -214,12 +214,4 @@ function latencyRows(starts: readonly Start[]): Row[] {
 }
 
 await buildNativePrograms()
-await runBench('hop', options, async (save) => {
-  const starts: Start[] = []
-  for (let i = 0; i < options.starts; i++) {
-    progress(`start ${i + 1} of ${options.starts}`)
-    starts.push(await measureStart())
-    await save(rowsOf(starts))
-  }
-  return rowsOf(starts)
-})
+await runBench('hop', options, async (save) => await measureStarts(options, save, measureStart, rowsOf))

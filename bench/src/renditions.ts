@@ -10,7 +10,7 @@ import { type Row, valueRow } from './report.ts'
 import { median } from './stats.ts'
 import { buildNativePrograms } from './support/native-programs.ts'
 import { Receivers } from './support/receivers.ts'
-import { progress, runBench } from './support/run-bench.ts'
+import { measureStarts, progress, runBench } from './support/run-bench.ts'
 import { openTargetProxy } from './support/target-proxy.ts'
 
 /** Bitrates at which the second rendition of 720p60 has these sizes. */
@@ -77,13 +77,5 @@ function rowsOf(turns: readonly Turn[]): Row[] {
   return [...costs, ...ratios]
 }
 
-await runBench('renditions', options, async (save) => {
-  await buildNativePrograms()
-  const turns: Turn[] = []
-  for (let start = 1; start <= options.starts; start++) {
-    progress(`start ${start} of ${options.starts}`)
-    turns.push(await measure())
-    await save(rowsOf(turns))
-  }
-  return rowsOf(turns)
-})
+await buildNativePrograms()
+await runBench('renditions', options, async (save) => await measureStarts(options, save, measure, rowsOf))

@@ -10,7 +10,7 @@ import type { BenchOptions } from './options.ts'
 import { cpuMsBetween, memoryMib, type ProcessInfo } from './processes.ts'
 import { distributionRow, type Row, type Target, valueRow } from './report.ts'
 import { percentiles } from './stats.ts'
-import { progress } from './support/run-bench.ts'
+import { measureStarts, progress } from './support/run-bench.ts'
 
 const ROOM = 'viewers'
 const NAMES = ['native', 'chromium'] as const
@@ -97,11 +97,5 @@ function rowsOf(pairs: readonly Pair[]): Row[] {
 }
 
 export async function compareViewers(options: BenchOptions, save: (rows: Row[]) => Promise<void>): Promise<Row[]> {
-  const pairs: Pair[] = []
-  for (let i = 0; i < options.starts; i++) {
-    progress(`pair ${i + 1} of ${options.starts}`)
-    pairs.push(await measurePair(i, options))
-    await save(rowsOf(pairs))
-  }
-  return rowsOf(pairs)
+  return await measureStarts(options, save, async (index) => await measurePair(index, options), rowsOf)
 }

@@ -7,6 +7,7 @@ import type { Launcher } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import type { BenchOptions } from '../options.ts'
+import { driverEnv } from '../peers/open-room.ts'
 import { cpuMsBetween, listProcesses, type ProcessInfo, processTree, threadsCpuMs } from '../processes.ts'
 import { median } from '../stats.ts'
 
@@ -25,8 +26,6 @@ export interface CardRooms {
   args?: readonly string[]
 }
 
-/** A room finds its card through these, and the tests' environment lacks them. */
-const DRIVER_VARIABLE = /^(LD_LIBRARY_PATH|GST_REGISTRY_1_0|(LIBVA|VK|__EGL)_\w+)$/
 const WINDOW = { width: 960, height: 540 }
 
 /** The rooms, once each is live and has said what draws and encodes it. */
@@ -38,9 +37,7 @@ export async function openRooms(stack: AsyncDisposableStack, rooms: CardRooms): 
     runner: { launchCommand: [BAR_CLOCK, ...game.split(' ')], env: gameEnv, logGameOutput: true },
     display: { widthPixels: Math.round((heightPx * 16) / 9), heightPixels: heightPx },
   }
-  // oxlint-disable-next-line node/no-process-env -- the bench measures the machine's own drivers
-  const ofDrivers = Object.entries(process.env).filter(([name]) => DRIVER_VARIABLE.test(name)) as [string, string][]
-  const env = { ...Object.fromEntries(ofDrivers), XDG_DATA_HOME: dataFolder, NESTRI_WORKERS: '1' }
+  const env = { ...driverEnv({ usesCard: true }), XDG_DATA_HOME: dataFolder, NESTRI_WORKERS: '1' }
   const open = async (index: number): Promise<Launcher> => {
     const file = { apiVersion: 'nestri.io/v1alpha1', kind: 'NestriRoom', metadata: { name: `card${index}` }, spec }
     const room = stack.use(await openLauncher(JSON.stringify(file), env, args))

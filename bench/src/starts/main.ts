@@ -40,7 +40,7 @@ async function onMachine(prefix: readonly string[] = []): Promise<Row[]> {
 
 /** On NVIDIA's test card. The first turn, which does not count, stores the verdict. */
 async function onCard(): Promise<Row[]> {
-  await using gpu = await openTestGpu(['nvidia'])
+  using gpu = await openTestGpu(['nvidia'])
   return await onMachine(gpu.withCards)
 }
 

@@ -32,6 +32,22 @@ export async function runBench(
   await save(rows)
 }
 
+/** Measures each start, and saves the rows so far after it. `measure` gets the start's index. */
+export async function measureStarts<T>(
+  { starts }: BenchOptions,
+  save: (rows: Row[]) => Promise<void>,
+  measure: (index: number) => Promise<T>,
+  rowsOf: (results: readonly T[]) => Row[],
+): Promise<Row[]> {
+  const results: T[] = []
+  for (let index = 0; index < starts; index++) {
+    progress(`start ${index + 1} of ${starts}`)
+    results.push(await measure(index))
+    await save(rowsOf(results))
+  }
+  return rowsOf(results)
+}
+
 /** Milliseconds by the name of a row. */
 export type Times = Readonly<Record<string, number>>
 

@@ -10,7 +10,7 @@ export const LIBRARY_NAMESPACE = 'e2e-library'
 const VALUES = ['portal.enabled=true', `portal.namespace=${LIBRARY_NAMESPACE}`, 'prepull.flavors={demo}']
 
 /** A room counts until its pod is gone too. */
-export async function countRooms({ kubectl }: Suite, namespace: string): Promise<number> {
+async function countRooms({ kubectl }: Suite, namespace: string): Promise<number> {
   const pods = await kubectl.list<PodObject>(namespace, ['pods', '-l', 'nestri.io/room'])
   return Math.max(pods.length, (await kubectl.list(namespace, ['nr'])).length)
 }
