@@ -5,6 +5,10 @@ import { gatewayEnv, IGNORED_STREAMER_NAMES, operatorEnv, portalEnv, relayEnv, s
 import type { EnvTable, Variable } from '@nestri/protocol'
 import { defaultOf, rangeOf, unitOf } from './crd.ts'
 import type { Schema } from './crd.ts'
+import { FIELDS_OF_VARIABLES } from './variable-fields.ts'
+
+/** The limit of a Kubernetes name. Most strings have it, so the page states it once. */
+const USUAL_MAX_LENGTH = 253
 
 const VIEW = `## nestri view
 
@@ -29,6 +33,13 @@ export interface Resource {
 
 /** The text of docs/configuration.md. */
 export function generateConfiguration(resources: Record<'room' | 'relay' | 'game' | 'collection', Resource>): string {
+  const { room, relay, game, collection } = resources
+  const sections = [
+    resourceSection(room),
+    resourceSection(relay, room),
+    resourceSection(game, room),
+    resourceSection(collection, room),
+  ]
   return `<!-- Generated from crds/ and packages/protocol/src/env/ by npm run generate; do not edit. -->
 # Configuration
 
@@ -42,21 +53,15 @@ export function generateConfiguration(resources: Record<'room' | 'relay' | 'game
 | the operator without its chart | environment variables | [Operator](#operator) |
 | \`nestri view\` | options and environment variables | [nestri view](#nestri-view) |
 
-\`npm start\` and a cluster turn a resource into the same environment variables, with the same values.
+\`kubectl\` refuses unknown fields, and a program refuses unknown variables that start with \`NESTRI_\`. It lists every
+wrong value at once and ends with status 78.
 
-Typing errors are found. \`kubectl\` refuses unknown fields, and a program refuses unknown names that start with
-\`NESTRI_\`. It lists every wrong value at once and ends with status 78.
+A field that is a string has at most ${USUAL_MAX_LENGTH} characters, unless its row gives another limit. A boolean variable takes
+true or false, yes or no, on or off, and 1 or 0.
 
-${Object.values(resources).map(resourceSection).join('\n\n')}
+${sections.join('\n\n')}
 
-## Runner
-
-Most names without \`NESTRI_\` come from the projects that this one follows. Ours lack the prefix if older runner images,
-which refuse unknown \`NESTRI_\` names, must ignore them. These names of those projects work, too: \`LOKUST_STREAM_WIDTH\`
-and \`LOKUST_STREAM_HEIGHT\` if \`RESOLUTION\` is not set, and \`x264\`, \`nvenc\` and \`vaapi\` in \`LOKUST_ENCODER\`.
-${IGNORED_STREAMER_NAMES.map((name) => `\`${name}\``).join(', ')} are accepted and have no effect.
-
-${variables(streamerEnv)}
+${runnerSection()}
 
 ## Relay
 
@@ -86,17 +91,38 @@ ${variables(gatewayEnv)}
 ${VIEW}`
 }
 
-/** One resource: what a user writes, the rules over several fields, and what the operator answers. */
-function resourceSection({ kind, group, version, shortNames, schema }: Resource): string {
+function runnerSection(): string {
+  return `## Runner
+
+\`npm start\` and a cluster turn a room into these variables. The first ones have the values, default and meaning of
+[a room's field](#nestriroom).
+
+${variablesOfFields()}
+
+The other variables have no such field, or differ from it:
+
+${variables(streamerEnv, Object.keys(FIELDS_OF_VARIABLES))}
+
+These names of the projects that this one follows work, too: \`LOKUST_STREAM_WIDTH\` and \`LOKUST_STREAM_HEIGHT\` if
+\`RESOLUTION\` is not set, and \`x264\`, \`nvenc\` and \`vaapi\` in \`LOKUST_ENCODER\`.
+${IGNORED_STREAMER_NAMES.map((name) => `\`${name}\``).join(', ')} are accepted and have no effect.`
+}
+
+/**
+ * One resource: what a user writes, the rules over several fields, and what the operator answers. Fields whose rows
+ * equal those of `earlier` are only named.
+ */
+function resourceSection({ kind, group, version, shortNames, schema }: Resource, earlier?: Resource): string {
   const { spec = {}, status = {} } = schema.properties ?? {}
+  const { spec: earlierSpec = {}, status: earlierStatus = {} } = earlier?.schema.properties ?? {}
   const short = shortNames.map((name) => `\`${name}\``).join(', ')
   return `## ${kind}
 
-\`${group}/${version}\`, namespaced, short name ${short}. Every field has a default unless the table says otherwise.
+\`${group}/${version}\`, namespaced, short name ${short}.
 
 | field of \`spec\` | takes | default | meaning |
 | --- | --- | --- | --- |
-${fields(spec, '').join('\n')}
+${withoutRepeats(fields(spec, ''), fields(earlierSpec, ''))}
 
 Rules over several fields, and over a change:
 
@@ -104,7 +130,14 @@ ${[...rules({ ...schema, properties: {} }, ''), ...rules(spec, '')].join('\n')}
 
 | field of \`status\` | type | meaning |
 | --- | --- | --- |
-${statusFields(status, '').join('\n')}`
+${withoutRepeats(statusFields(status, ''), statusFields(earlierStatus, ''))}`
+}
+
+/** A table's rows, and below them a sentence that names the fields whose rows a NestriRoom has too. */
+function withoutRepeats(rows: string[], roomRows: string[]): string {
+  const own = rows.filter((row) => !roomRows.includes(row)).join('\n')
+  const names = rows.filter((row) => roomRows.includes(row)).map((row) => row.split(' ')[1])
+  return names.length === 0 ? own : `${own}\n\nAs in [a NestriRoom](#nestriroom): ${names.join(', ')}.`
 }
 
 /** Text that may stand in a cell of a Markdown table. */
@@ -127,7 +160,8 @@ function fields(schema: Schema, prefix: string): string[] {
 
 function fieldRow(name: string, path: string, schema: Schema, required: boolean): string {
   const unit = unitOf(name)
-  const takes = [takesOf(schema, rangeOf(schema)), ...(unit === undefined ? [] : [`(${unit})`])].join(' ')
+  const range = schema.maxLength === USUAL_MAX_LENGTH && schema.enum === undefined ? '' : rangeOf(schema)
+  const takes = [takesOf(schema, range), ...(unit === undefined ? [] : [`(${unit})`])].join(' ')
   return `| \`${path}\` | ${cell(takes)} | ${shownDefault(schema, required)} | ${cell(schema.description ?? '')} |`
 }
 
@@ -181,8 +215,11 @@ function rules(schema: Schema, prefix: string): string[] {
   return [...own, ...nested]
 }
 
-function variables(table: EnvTable): string {
-  const rows = Object.values(table).map((variable) => variableRow(variable))
+/** A table of a program's variables, without those in `listedElsewhere`. */
+function variables(table: EnvTable, listedElsewhere: readonly string[] = []): string {
+  const rows = Object.values(table)
+    .filter(({ name }) => !listedElsewhere.includes(name))
+    .map((variable) => variableRow(variable))
   return `| variable | values | default | meaning |\n| --- | --- | --- | --- |\n${rows.join('\n')}`
 }
 
@@ -193,5 +230,23 @@ function variableRow(variable: Variable<unknown>): string {
   const hidden = secret === true ? ' Never logged.' : ''
   // A long list is shown item by item: nothing else can break it.
   const shown = text === '' ? '' : text.split(',').map(code).join(', ')
-  return `| \`${name}\` | ${cell(expected)} | ${shown} | ${cell(description)}${also}${hidden} |`
+  return `| \`${name}\` | ${cell(valuesOf(expected))} | ${shown} | ${cell(description)}${also}${hidden} |`
+}
+
+/** What a variable expects, in the words that the tables of fields use. The page's introduction has the spellings. */
+function valuesOf(expected: string): string {
+  return expected
+    .replace(/^true or false .*/, 'boolean')
+    .replace(/^a whole number from /, 'integer, ')
+    .replace(/^one of /, '')
+    .replace(/^a text$/, 'string')
+}
+
+/** The runner's variables that a room's field already describes. */
+function variablesOfFields(): string {
+  const rows = Object.values<Variable<unknown>>(streamerEnv).flatMap(({ name, aliases = [] }) => {
+    const field = FIELDS_OF_VARIABLES[name]
+    return field === undefined ? [] : `| ${[name, ...aliases].map(code).join(' or ')} | ${code(field)} |`
+  })
+  return `| variable | field of \`spec\` |\n| --- | --- |\n${rows.join('\n')}`
 }

@@ -20,11 +20,13 @@ function conditionTables(kind: 'room' | 'relay', catalogue: ReasonCatalogue): st
     const rows = Object.entries(reasons)
       .filter(([, { hint }]) => hint === '')
       .map(([reason, { status, message }]) => `| \`${reason}\` ${status} | ${cell(message)} |`)
-    const links = Object.entries(reasons)
-      .filter(([, { hint }]) => hint !== '')
-      .map(([reason, { status }]) => `- [\`${reason}\`](${runbookPage(kind, reason)}) ${status}`)
+    const linked = Object.entries(reasons).filter(([, { hint }]) => hint !== '')
+    const links = [...Map.groupBy(linked, ([, { status }]) => status)].map(([status, entries]) => {
+      const names = entries.map(([reason]) => `[\`${reason}\`](${runbookPage(kind, reason)})`)
+      return `${status}: ${names.join(', ')}`
+    })
     const table = rows.length === 0 ? [] : ['| reason, status | meaning |', '| --- | --- |', ...rows]
-    return [`### ${type}`, table.join('\n'), links.join('\n')].filter((part) => part !== '').join('\n\n')
+    return [`### ${type}`, table.join('\n'), ...links].filter((part) => part !== '').join('\n\n')
   })
   return sections.join('\n\n')
 }
@@ -50,7 +52,9 @@ ${rows.join('\n')}
 
 ## Conditions of a NestriRoom
 
-\`kubectl describe nr NAME\` shows them. Reasons that you can act on link to the [runbook](runbook/README.md).
+\`kubectl describe nr NAME\` shows them. Reasons that you can act on follow each table, by status, and link to the
+[runbook](runbook/README.md).
+
 \`Ready\` repeats the reason of the first condition that is not true. If the operator has given up on the room, the reason
 is \`Failed\`, until the spec changes or you [resume the room](runbook/rooms.md#resume-a-room). \`Suspended\` is False until
 the runner has ended.
