@@ -12,8 +12,8 @@ import { filesToTidy } from './checks/exempt.mjs'
 import { projectFiles } from './project-files.mjs'
 import { cacheRoot, root } from './setup/paths.mjs'
 
-/** The first version that reads libstdc++'s std::expected. Debian 12 and 13 and Ubuntu 24.04 have it. */
-const CLANG_TIDY = 'clang-tidy-19'
+/** The first version that does not walk through system headers, which halves its time. Debian 12 and 13 have it. */
+const CLANG_TIDY = 'clang-tidy-22'
 /**
  * File by file, this folder would take eight minutes. So its headers are checked as part of the sources that include
  * them, and the analyzer follows fewer paths. A header that is named as an argument is still checked on its own.

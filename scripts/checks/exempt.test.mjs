@@ -46,7 +46,7 @@ test('clang-tidy gets new sources and headers of any folder, and no older ones',
   assert.deepEqual(filesToTidy([...added, ...EXEMPT, 'relay/worker/overlay/a.cpp', 'a.ts']), added)
 })
 
-const skip = spawnSync('clang-tidy-19', ['--version']).error !== undefined && 'needs clang-tidy-19'
+const skip = spawnSync('clang-tidy-22', ['--version']).error !== undefined && 'needs clang-tidy-22'
 test('clang-tidy fails on a use after free', { skip }, () => {
   const file = join(folder, 'a.cpp')
   writeFileSync(file, 'int main() { int* a = new int(1); delete a; return *a; }\n')

@@ -32,7 +32,7 @@ test('after npm start, npm test installs few packages', async () => {
   const started = [...(await packagesFor('start', MACHINE)), 'pulseaudio']
   assert.deepEqual(
     packages.filter((name) => !started.includes(name)),
-    'git clang-format attr dbus-bin dbus-daemon fish zsh ccache clang-tidy-19 libxext-dev chromium'.split(' '),
+    'git clang-format attr dbus-bin dbus-daemon fish zsh ccache libxext-dev chromium'.split(' '),
   )
 })
 

@@ -53,7 +53,8 @@ TEST_CASE_FIXTURE(Room, "emulator chord: guide, or Back with Start, of a player 
 }
 
 TEST_CASE_FIXTURE(Room, "emulator chord: no buttons of a guest press a key, until the keyboard is lent") {
-  std::mt19937 random(80);  // NOLINT(cert-msc32-c,cert-msc51-cpp): a failure must repeat
+  // NOLINTNEXTLINE(bugprone-random-generator-seed,cert-msc32-c,cert-msc51-cpp): a failure must repeat
+  std::mt19937 random(80);
   for (int run = 0; run < 2000; ++run) {
     std::vector<uint16_t> states(1 + (random() % 4));
     for (uint16_t& buttons : states)
