@@ -19,7 +19,7 @@ const TOOLS_WITHIN_MS = 60 * MINUTE_MS
 const PARTS_WITHIN_MS = 20 * MINUTE_MS
 const PREPARE_WITHIN_MS = 25 * MINUTE_MS
 /** What the tests of this tier run; helm3 only in the long run. */
-const TOOLS = 'etcd kube-apiserver kube test-drivers containerd cni runc coredns kwok helm4 oras kube-router'.split(' ')
+const TOOLS = 'etcd kube-apiserver kube test-drivers containerd cni runc coredns kwok helm4 kube-router'.split(' ')
 const JOURNEYS_WITHIN_MS = 25 * MINUTE_MS
 const CLEAN_WITHIN_MS = 5 * MINUTE_MS
 

@@ -74,7 +74,7 @@ test('all stylesheets together select fewer than 30 integration files, and so do
 
 test('a file that no test claims selects the tests of the code around it, or else all', () => {
   assert.ok(selectedBy('packages/homes/src/gone/deleted.ts').includes('packages/homes/test/copies.test.ts'))
-  assert.ok(selectedBy('relay/worker/patches/new.patch').includes('e2e/local/loss.test.ts'))
+  assert.ok(selectedBy('relay/worker/patches/new.patch').includes('relay/test/worker-retransmission.test.ts'))
   assert.deepEqual(selectedBy('unknown/file'), selectedBy('package-lock.json'))
 })
 

@@ -11,6 +11,7 @@ import { buildDrivers } from '../../tools/gpu-drivers/src/build.ts'
 import { insideCommand, PROJECT } from '../images/inside.mjs'
 import { ensureMachineDisk } from '../images/machine.mjs'
 import { orExplain } from '../setup.mjs'
+import { logTime } from './times.mjs'
 
 const RESULTS = '/run/results'
 const TEST_WITHIN_MS = 120_000
@@ -43,7 +44,9 @@ await orExplain(async () => {
   await buildDrivers()
   const folder = mkdtempSync(join(tmpdir(), 'nestri-debian13-'))
   try {
+    const startedMs = Date.now()
     process.exitCode = runTests(disk, files, folder)
+    if (process.exitCode === 0) logTime('scripts/test/debian13.mjs', Date.now() - startedMs)
     const counts = join(folder, 'results', 'counts.json')
     if (existsSync(counts)) copyFileSync(counts, summary)
   } finally {

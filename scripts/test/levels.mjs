@@ -21,14 +21,18 @@ export const LEVELS = ['ci', 'release', 'extended']
  */
 export const BUDGETS = {
   ci: { total: 60, outsideRows: 13 },
-  release: { total: 135, outsideRows: 12 },
+  release: { total: 150, outsideRows: 12 },
 }
 
 const MINUTE_MS = 60_000
 /** Checks that the journeys before it used only rights that the chart grants. */
 const RIGHTS = 'e2e/cluster/rights.test.ts'
-/** The one row that is no file of node:test. */
 const FRESH_DEBIAN = 'scripts/fresh-debian.mjs'
+/** The commands of slow rows that are no files of node:test. */
+const PROGRAMS = new Map([
+  [FRESH_DEBIAN, program('fresh-debian.mjs', 'trixie', 'root')],
+  ['scripts/test/debian13.mjs', program('test.mjs', '--only', 'debian13')],
+])
 const ON_OLDEST = 'NESTRI_KUBERNETES=1.33'
 
 /**
@@ -67,11 +71,11 @@ export function longFiles() {
  */
 export function running(files, before = []) {
   const journeys = files.filter((file) => rowOf(file)?.tier === 'cluster')
-  const others = files.filter((file) => !journeys.includes(file) && file !== FRESH_DEBIAN)
+  const others = files.filter((file) => !journeys.includes(file) && !PROGRAMS.has(file))
   const commands = [
     ...before,
     ...journeys.map((file) => program('e2e.mjs', '--long', '--name', 'long', '--only', file)),
-    ...(files.includes(FRESH_DEBIAN) ? [program('fresh-debian.mjs', 'trixie', 'root')] : []),
+    ...[...PROGRAMS].filter(([file]) => files.includes(file)).map(([, command]) => command),
   ]
   const alone = others.filter((file) => rowOf(file)?.needsIdle)
   const tests = { files: others, atOnce: 2, alone, timeoutMs: 30 * MINUTE_MS, fileDeadlineMs: 40 * MINUTE_MS }

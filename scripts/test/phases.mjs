@@ -59,7 +59,7 @@ export const MEDIA = ['worker', 'addon', 'viewer', 'bundles']
 const ROOM = [...roomPackagesWithoutGames, 'pulseaudio']
 const GAMES = Object.keys(gamePackages)
 const GPU_DRIVERS = ['libva-dev', 'libffmpeg-nvenc-dev', 'libx265-dev']
-const CPP_ONLY = ['doctest-dev', 'clang-format', 'clang-tidy-19']
+const CPP_ONLY = ['doctest-dev', 'clang-format', 'clang-tidy-22']
 
 /** The real journeys of the short run. */
 export const SMOKE = ['e2e/local/input.test.ts', 'relay/test/admission.test.ts']
@@ -119,7 +119,7 @@ export const phases = [
     packages: ['git'],
     optionalPackages: [
       ...['attr', 'dbus-bin', 'dbus-daemon', 'fish', 'zsh'],
-      ...['ccache', 'clang-tidy-19', 'dpkg-dev', 'g++', 'meson', 'ninja-build', 'pkg-config'],
+      ...['ccache', 'dpkg-dev', 'g++', 'meson', 'ninja-build', 'pkg-config'],
     ],
     deadlineMs: 10 * MINUTE_MS,
     tests: {
@@ -162,7 +162,7 @@ export const phases = [
     what: 'clang-tidy on the C++ files that are not exempt',
     deadlineMs: 20 * MINUTE_MS,
     builds: ['addon', 'window', 'gateway'],
-    packages: [...GPU_DRIVERS, 'git', 'clang-tidy-19', 'doctest-dev'],
+    packages: [...GPU_DRIVERS, 'git', 'clang-tidy-22', 'doctest-dev'],
     commands: [script('check-native-tidy.mjs')],
   },
   {
@@ -221,7 +221,7 @@ export const phases = [
     packages: [...ROOM, ...GPU_DRIVERS, 'gcc-multilib'],
     needsRoot: true,
     program: script('test/debian13.mjs', ...DESKTOP_TESTS, ENCODER_TEST),
-    covers: [...DESKTOP_TESTS, ENCODER_TEST],
+    covers: filesOfTier('debian13'),
   },
 ]
 
