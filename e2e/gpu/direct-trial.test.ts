@@ -86,6 +86,13 @@ test('rooms use direct frames after one trial and say so, unless a room switches
   assert.deepEqual([countOf(TRIAL, room.program), countOf(IS_DIRECT, room.program)], [0, 0])
 })
 
+test('a driver that needs seconds for the first conversion passes the trial', { skip }, async () => {
+  await using stack = new AsyncDisposableStack()
+  const machine = await openMachine(stack, { readFault: 'slow' })
+  await using _room = await machine.play('play')
+  assert.deepEqual(await machine.problems(), { OpenGL: '', Vulkan: '' })
+})
+
 const FAULTS = { frozen: /^the video is wrong$/, crash: /^the game ended with .*SIGABRT/ } as const
 
 for (const [readFault, problem] of Object.entries(FAULTS)) {

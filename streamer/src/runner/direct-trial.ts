@@ -36,10 +36,14 @@ const POLL_MS = 20
 const FRAMES_ON_THE_WAY = 2
 /** From the game's first frame. It allows for three attempts. */
 const PLAY_MS = 4_000
+/** A game that has shown fewer frames has stood still, for example while its driver compiled a shader, and plays again. */
+const MIN_FRAMES = 180
+const MAX_PLAYS = 3
 /** If a thread has waited so long for a CPU in that time, the encoder may have answered each attempt too late. */
 const BUSY_FROM_MS = 300
 /** The limit of `DirectTrial.problem`. */
 const MAX_PROBLEM_CHARS = 500
+const WRONG_VIDEO = 'the video is wrong'
 
 type Env = Readonly<Record<string, string>>
 
@@ -110,8 +114,7 @@ async function play(api: DirectApi, env: Env, receiver: Receiver, signal: AbortS
     const aborted = untilAborted(signal).then(() => TOO_BUSY)
     const failure = await unlessHung(Promise.race([playing.promise, ended, aborted]), pids, HANG_LIMITS)
     if (failure !== undefined) return failure === 'hung' ? 'the driver hangs' : failure
-    const until = AbortSignal.any([done.signal, AbortSignal.timeout(PLAY_MS)])
-    return await Promise.race([receiver.watch(pids, until), ended])
+    return await Promise.race([receiver.judge(pids, done.signal), ended])
   } finally {
     done.abort()
     // A process that hangs in the kernel would never end.
@@ -144,7 +147,16 @@ class Receiver implements AsyncDisposable {
   }
 
   /** Returns the problem, or nothing once direct frames have shown the game in motion. */
-  async watch(gamePids: () => number[], signal: AbortSignal): Promise<string> {
+  async judge(gamePids: () => number[], signal: AbortSignal): Promise<string> {
+    const before = await this.#state()
+    for (let plays = 1; ; plays += 1) {
+      const problem = await this.#watch(gamePids, AbortSignal.any([signal, AbortSignal.timeout(PLAY_MS)]))
+      if (['', TOO_BUSY, WRONG_VIDEO].includes(problem) || plays === MAX_PLAYS || signal.aborted) return problem
+      if ((await this.#state()).framesEncoded - before.framesEncoded >= MIN_FRAMES) return problem
+    }
+  }
+
+  async #watch(gamePids: () => number[], signal: AbortSignal): Promise<string> {
     const starvation = new Starvation(() => readThreadTimes([...gamePids(), this.#pid]))
     starvation.takeMs(performance.now(), true)
     // Decoded frames from this number on were captured while frames were direct.
@@ -155,7 +167,7 @@ class Receiver implements AsyncDisposable {
       const { isDirect, framesEncoded } = await this.#state()
       firstDirect = isDirect ? (firstDirect ?? framesEncoded + FRAMES_ON_THE_WAY) : undefined
       if (judged === undefined) continue
-      if (isDirect && judged.hasWrongFrame) return 'the video is wrong'
+      if (isDirect && judged.hasWrongFrame) return WRONG_VIDEO
       problem = isDirect ? judged.problem : 'the game stops sending its frames'
       if (problem === '') return ''
     }

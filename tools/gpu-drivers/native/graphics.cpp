@@ -80,7 +80,10 @@ struct GlxImports {
 };
 
 void readWithFault(int x, int y, int width, int height, unsigned format, unsigned type, void* pixels) {
+  constexpr useconds_t kSlowUs = 4'200'000;
   static int reads = 0;
+  if (reads == 0 && setting("readFault") == "slow")
+    usleep(kSlowUs);
   if (++reads == 1 || hangOrCrash("readFault") != "frozen")
     readPixels(x, y, width, height, format, type, pixels);
 }

@@ -33,8 +33,11 @@ export interface DriverSettings {
   lacksNvenc?: boolean
   /** With `draws`: Vulkan lists the card, and cannot show a window. Set for `nvidia-h200`. */
   refusesSwapchain?: boolean
-  /** With `draws`: hits `glReadPixels` from a process's second call on. `frozen` reads nothing, without an error. */
-  readFault?: 'frozen' | 'hang' | 'crash'
+  /**
+   * With `draws`: hits `glReadPixels` from a process's second call on. `frozen` reads nothing, without an error. `slow`
+   * delays only the first call, as a shader compiler does that loads from a slow disk.
+   */
+  readFault?: 'frozen' | 'hang' | 'crash' | 'slow'
   /** As NVIDIA's drivers from 590 on. */
   refusesOldPresets?: boolean
   /** As older cards. x265 takes seconds for a frame in the virtual machine. */
