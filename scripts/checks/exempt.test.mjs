@@ -52,7 +52,7 @@ test('clang-tidy fails on a use after free', { skip }, () => {
   writeFileSync(file, 'int main() { int* a = new int(1); delete a; return *a; }\n')
   const args = [join(root, 'scripts/check-native-tidy.mjs'), file]
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
-  assert.match(stderr, /Use of memory after it is freed/)
+  assert.match(stderr, /Use of memory after it is released/)
   assert.equal(status, 1)
 })
 
