@@ -268,11 +268,9 @@ test('a program that is not installed is named before anything is started', asyn
 /** A folder with the programs of a room, and of these sound servers' programs only `sound`. */
 function machineWith(...sound: string[]): string {
   const folder = mkdtempSync(join(tmpdir(), 'nestri-path-'))
-  for (const from of ['/usr/bin', '/bin']) {
-    for (const name of readdirSync(from)) {
-      const isOther = /^(pulseaudio|pipewire|wireplumber|pactl)/.test(name) && !sound.includes(name)
-      if (!isOther && !existsSync(join(folder, name))) symlinkSync(join(from, name), join(folder, name))
-    }
+  for (const name of readdirSync('/usr/bin')) {
+    const isOther = /^(pulseaudio|pipewire|wireplumber|pactl)/.test(name) && !sound.includes(name)
+    if (!isOther) symlinkSync(join('/usr/bin', name), join(folder, name))
   }
   return folder
 }

@@ -103,7 +103,10 @@ test('an ordinary user gets past unreadable files and read-only folders', NEEDS_
   using home = new TestHome(
     'mkdir home/{fixed,closed}; echo 1 | tee home/fixed/save home/hidden; chmod 0 home/{closed,hidden}; chown -R 65534 .',
   )
+  // The jobs load these two on demand, and the user may be unable to read the clone.
   const script = `import { TestHome } from "${import.meta.resolve('./test-home.ts')}"
+    import "${import.meta.resolve('../src/changes/change.ts')}"
+    import "${import.meta.resolve('../src/changes/undo.ts')}"
     process.setuid(65534)
     const home = Object.assign(Object.create(TestHome.prototype), ${JSON.stringify(home)})
     const { copies } = await home.restore(await home.play("echo 2 >home/fixed/save; mkdir -p home/new/in; chmod a-w home home/{fixed,new,new/in}"))
