@@ -33,8 +33,10 @@ test('only the variables of graphics drivers also keep their own name', () => {
     'HOME',
     'NVIDIA_VISIBLE_DEVICES',
     'NVIDIA_MIG_CONFIG_DEVICES',
+    'NVIDIA_GDS',
+    'NVIDIA_NVSWITCH',
   ]
-  const ofDrivers = ['RADV_PERFTEST', 'LIBVA_DRIVER_NAME', 'VK_DRIVER_FILES', 'AMD_DEBUG']
+  const ofDrivers = ['RADV_PERFTEST', 'LIBVA_DRIVER_NAME', 'VK_DRIVER_FILES', 'AMD_DEBUG', 'NVIDIA_DISABLE_REQUIRE']
   const taken = ['HOME', 'NVIDIA_DRIVER_CAPABILITIES']
   const plain = inContainer([...disturbing, ...ofDrivers, ...taken, 'DXVK_HUD'], taken).filter(
     (name) => !name.startsWith(GAME_ENV_PREFIX),

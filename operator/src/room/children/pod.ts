@@ -246,10 +246,12 @@ function runnerVariables({
 
 /** The game's variables first: none of them can replace one of the runner's. */
 function environment(pod: RunnerPod): object[] {
-  const { room } = pod
+  const { room, gpu } = pod
   const { spec } = room
   const own = {
     HOME: spec.storage.saves.mountPath,
+    // Images for CUDA say `all`, and NVIDIA's runtime would obey. In a room with such a card, its plugin sets the value.
+    ...((gpu.kind === 'none' || gpu.vendor !== 'nvidia') && { NVIDIA_VISIBLE_DEVICES: 'void' }),
     ...runnerVariables(pod),
     ...savesEnv(room),
     ...gamesVolume(pod).env,

@@ -81,6 +81,8 @@ spec:
       env:
         - name: HOME
           value: /home/nestri
+        - name: NVIDIA_VISIBLE_DEVICES
+          value: void
         - name: RELAY_URL
           value: ws://main-0.main-pods.play.svc:8088
         - name: NESTRI_RELAY_FALLBACK
