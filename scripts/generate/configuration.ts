@@ -56,7 +56,7 @@ export function generateConfiguration(resources: Record<'room' | 'relay' | 'game
 \`kubectl\` refuses unknown fields, and a program refuses unknown variables that start with \`NESTRI_\`. It lists every
 wrong value at once and ends with status 78.
 
-A field that is a string has at most ${USUAL_MAX_LENGTH} characters, unless its row gives another limit. A boolean variable takes
+A string in \`spec\` has at most ${USUAL_MAX_LENGTH} characters, unless its row gives another limit. A boolean variable takes
 true or false, yes or no, on or off, and 1 or 0.
 
 ${sections.join('\n\n')}
