@@ -15,6 +15,9 @@ const brought = join(packageFolder, 'build', 'app')
 /** Whether this is a clone of the project. */
 export const isClone = existsSync(join(packageFolder, 'local', 'src', 'main.ts'))
 
+/** The prefix under which npm has installed the package: it is in lib/node_modules there. */
+export const npmPrefix = join(packageFolder, '..', '..', '..')
+
 /** Folder of all copies. */
 export function copiesFolder(env = process.env) {
   const data = env.XDG_DATA_HOME ?? ''

@@ -8,12 +8,13 @@ import { isInUse, isUsedByUnit } from '../../scripts/setup/copies.mjs'
 import { cacheRoot } from '../../scripts/setup/paths.mjs'
 import { EXIT_USAGE, parseCommand } from '../command-line/src/index.mjs'
 import { isOwnCacheEntry, SHARED_FOLDER } from './cache-entries.mjs'
-import { copiesFolder, isClone } from './home.mjs'
+import { copiesFolder, isClone, npmPrefix } from './home.mjs'
 
 const OWN_DATA = /^(programs|control|trusted-relays|view-tokens|lan-(cert|key)\.pem)$/
 /** @type {[name: RegExp, contents: string][]} */
 const KEPT_DATA = [
   [/^homes$/, 'saved games'],
+  [/^copies$/, 'earlier versions of saved games'],
   [/^layers$/, 'what games have saved beside their files'],
   [/^sandbox$/, 'the list of folders that games could write, and a cache'],
   [/^library$/, "the library's accounts and audit log"],
@@ -52,7 +53,7 @@ export function uninstall(args) {
     ...section('These could not be removed:', report.failed),
     isClone
       ? 'This clone is yours to delete.'
-      : 'npm uninstall -g nestri-on-kubernetes removes the command. Debian packages stay, because other programs may use them.',
+      : `Debian packages stay, because other programs may use them. To remove the command, run:\n  npm uninstall -g --prefix '${npmPrefix}' nestri-on-kubernetes`,
   ]
   return [lines.join('\n'), report.failed.length > 0 ? 1 : 0]
 }

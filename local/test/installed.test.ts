@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import { promisify } from 'node:util'
 import { spawnChild, waitFor } from '@nestri/runtime'
@@ -49,8 +49,11 @@ async function playAndRemove(nestri: string, home: string): Promise<void> {
   await assert.rejects(call(nestri, ['uninstall', '--keep-cache'], { env }), /end it first/)
   room.signal('SIGINT')
   assert.equal((await room.exited).code, 0)
-  assert.match((await call(nestri, ['uninstall', '--keep-cache'], { env })).stdout, /^Removed /)
+  const { stdout } = await call(nestri, ['uninstall', '--keep-cache'], { env })
+  assert.match(stdout, /^Removed /)
   assert.deepEqual(readdirSync(home), [])
+  await call('sh', ['-c', /npm uninstall .*/.exec(stdout)?.[0] ?? assert.fail(stdout)], { env: inherited })
+  assert.deepEqual(readdirSync(dirname(nestri)), [])
 }
 
 test('from a package it plays a room and is removed without a trace', async () => {

@@ -88,7 +88,9 @@ export const COMMANDS = {
     summary: 'shows addresses, health and who plays',
     usage: [''],
     options: { json: flag('print it as JSON'), ...NAMESPACE_OPTIONS, help },
-    notes: [`It exits with 0 if all is well, 1 if something needs attention, and 3 if nothing runs. ${FOR_SERVICE}`],
+    notes: [
+      `It exits with 0 if all is well, 1 if something needs attention, and 3 if no library or service runs. ${FOR_SERVICE}`,
+    ],
     program: 'cli/src/machine/status-main',
     clusterProgram: 'cli/src/cluster/status-main',
   },

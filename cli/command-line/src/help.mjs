@@ -7,7 +7,8 @@ import { completionFor } from './completion.mjs'
 
 /** @import {CommandName} from './commands.mjs' */
 
-const COLUMNS = 100
+/** A narrower terminal would break lines inside words. */
+const COLUMNS = Math.max(80, Math.min(100, process.stdout.columns || 100))
 
 /**
  * Breaks a text at its spaces.
@@ -65,9 +66,9 @@ export function helpOf(name) {
 /** @param {readonly CommandName[]} names */
 function mainHelp(names) {
   return [
-    'Self-hosted cloud gaming: friends play the games of this machine in their browsers.',
+    wrap('Self-hosted cloud gaming: friends play the games of this machine in their browsers.', 0),
     table(names.map((name) => [`nestri ${name} ${commandOf(name).usage[0]}`, commandOf(name).summary])),
-    'nestri COMMAND --help explains more. With --lan or --internet, start lets friends in.',
+    wrap('nestri COMMAND --help explains more. With --lan or --internet, start lets friends in.', 0),
   ].join('\n\n')
 }
 
