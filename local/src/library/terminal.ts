@@ -77,7 +77,7 @@ export function closedNotes({ closed }: Portal): string[] {
 export function eventLine({ actor, action, target, result }: AuditEntry, { games }: Catalog): string | undefined {
   const title = games.find(({ id }) => id === target)?.title ?? target
   if (action === 'session-start') return `${actor} starts ${title}`
-  if (action === 'session-end') return `${actor} has stopped playing ${title} (${result})`
+  if (action === 'session-end') return `${actor}'s session of ${title} has ended (${result})`
   if (action === 'close-library' && result === 'ok') return `${actor || 'nestri close'} closes the library ${target}`
   if (action === 'open-library' && result === 'ok') return `${actor || 'nestri open'} has opened the library`
   const isSignIn = ['accept-invite', 'confirm-code', 'finish-pairing', 'oidc-callback', 'proxy-login'].includes(action)
