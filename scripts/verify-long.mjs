@@ -106,6 +106,8 @@ async function main(options) {
   if (level !== undefined) delete process.env.KUBECONFIG
   if (level === 'release') Object.assign(process.env, { [RELEASE_VARIABLE]: '1', NESTRI_KUBERNETES: 'newest' })
   if (level === 'ci') process.exit(spawnSync(join(root, '.ci', 'run'), { stdio: 'inherit' }).status ?? 1)
+  // Some slow tests use APIs that the default version lacks, such as DeviceTaintRule.
+  process.env.NESTRI_KUBERNETES ??= 'newest'
   if (commit === undefined) process.stdout.write('the clone has uncommitted changes, so no pass is recorded\n')
   const startedMs = Date.now()
   await setupOrExit('test')
