@@ -12,6 +12,8 @@ test("a runner does not take the set-up's variables for slips of its own", () =>
     PATH: process.env.PATH,
     HOME: process.env.HOME,
     NESTRI_CACHE: cacheRoot,
+    NESTRI_CONDA_CHANNEL: 'https://conda.example.org',
+    NESTRI_KUBERNETES: 'newest',
     NESTRI_SKIP_PACKAGES: '1',
     NESTRI_SKIP_SETUP: '1',
   }
@@ -21,7 +23,7 @@ test("a runner does not take the set-up's variables for slips of its own", () =>
   })
   assert.equal(status, 78, stderr)
   assert.match(stderr, /RELAY_URL= is not valid/)
-  assert.doesNotMatch(stderr, /NESTRI_CACHE|NESTRI_SKIP/)
+  assert.doesNotMatch(stderr, /NESTRI_(CACHE|CONDA|KUBERNETES|SKIP)/)
 })
 
 test("the doctor accepts the set-up's variables", () => {

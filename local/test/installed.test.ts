@@ -17,9 +17,11 @@ const folder = mkdtempSync(join(tmpdir(), 'nestri-installed-'))
 after(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))
 
 const call = promisify(execFile)
-const { NODE_TEST_CONTEXT: _, NESTRI_TEST_LONG: long, ...others } = process.env
+const long = process.env['NESTRI_TEST_LONG']
 /** A person's shell has nothing of the npm that runs these tests, such as this clone's `ignore-scripts`. */
-const inherited = Object.fromEntries(Object.entries(others).filter(([name]) => !name.startsWith('npm_')))
+const inherited = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !/^(npm_|NESTRI_TEST_|NODE_TEST_CONTEXT$)/.test(name)),
+)
 
 /** Installs a package and returns its command. */
 async function install(name: string, from: string): Promise<string> {

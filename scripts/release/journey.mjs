@@ -40,7 +40,7 @@ before(async () => {
   address = `${registry.host}/games`
   oras = await provideTool('oras', QUIET)
   // The npm that runs this test names its own settings, which would be read in place of those in HOME.
-  const isOwn = ([name]) => !/^(npm_|NODE_TEST_CONTEXT$)/i.test(name)
+  const isOwn = ([name]) => !/^(npm_|NESTRI_TEST_|NODE_TEST_CONTEXT$)/i.test(name)
   const inherited = Object.fromEntries(Object.entries(process.env).filter(isOwn))
   env = { ...inherited, NESTRI_CACHE: cacheRoot(), HOME: join(folder, 'home'), XDG_RUNTIME_DIR: '', DOCKER_CONFIG: '' }
   // The registries are on this machine.

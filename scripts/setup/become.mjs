@@ -7,7 +7,13 @@ import { constants } from 'node:os'
 import { pinnedNode, ownProgram } from './paths.mjs'
 
 const SETPRIV = '/usr/bin/setpriv'
-const SETUP_VARIABLES = ['NESTRI_CACHE', 'NESTRI_SKIP_PACKAGES', 'NESTRI_SKIP_SETUP']
+const SETUP_VARIABLES = [
+  'NESTRI_CACHE',
+  'NESTRI_CONDA_CHANNEL',
+  'NESTRI_KUBERNETES',
+  'NESTRI_SKIP_PACKAGES',
+  'NESTRI_SKIP_SETUP',
+]
 
 /** Takes away the variables that were for the set-up: a program takes names that it does not know for slips. */
 export function forgetSetupVariables() {
