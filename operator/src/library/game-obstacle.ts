@@ -32,7 +32,7 @@ export interface ObservedGame extends Machines {
 }
 
 /** Faults that only a start reveals, and that the next player would meet too. One person's home is not among them. */
-const OF_A_START: ReadonlySet<string> = new Set<ReasonOf<'PodScheduled' | 'RunnerReady'>>([
+export const OF_A_START: ReadonlySet<string> = new Set<ReasonOf<'PodScheduled' | 'RunnerReady'>>([
   'AdmissionRefused',
   'LibraryUnavailable',
   'ImagePullFailed',
@@ -99,7 +99,7 @@ function startObstacle(observed: ObservedGame): Finding | undefined {
   return stored && hasStartObstacle(game) && !isCured(stored, observed) ? obstacle(stored, true) : undefined
 }
 
-/** A session keeps the spec that its game had at Play, so its fault says nothing about a corrected game. */
+/** A session whose runner has started keeps its spec, so its fault says nothing about a corrected game. */
 function setupOf({ spec }: Room): unknown[] {
   const { flavor, runner, resources, storage, pod } = withImplied(spec)
   return [flavor, runner, resources, storage.library, storage.folders, storage.files, pod]

@@ -34,6 +34,7 @@ import { namedBy } from './informers.ts'
 import type { LibraryOptions } from './informers.ts'
 import { identityAnnotations } from './session-identity.ts'
 import { clusterTestProblem, NOT_KNOWN_ENFORCED } from './test-problem.ts'
+import { waitingSpecPatch } from './waiting-session.ts'
 
 const RETRY = { requeueAfterMs: 5_000 }
 
@@ -144,17 +145,20 @@ async function applyDocuments({ client, relay, namespace, signal }: Pass): Promi
   await client.apply(resources.configMaps, sessions, signal)
 }
 
-async function follow(
-  { client, informers, relay, namespace, signal }: Pass,
-  room: Room,
-  wish: Wish | undefined,
-): Promise<void> {
+async function follow(pass: Pass, room: Room, wish: Wish | undefined): Promise<void> {
+  const { client, informers, config, relay, namespace, signal } = pass
   if (wish === undefined) return await client.delete(ROOMS, keyOf(room), { signal })
   const game = informers.games.get({ namespace, name: room.metadata.labels?.[GAME_LABEL] ?? '' })
   if (game === undefined) return
   const { maxDurationSeconds } = sessionSpec(game.spec, wish).session
   if (maxDurationSeconds !== room.spec.session.maxDurationSeconds)
     await client.mergePatch(ROOMS, keyOf(room), { spec: { session: { maxDurationSeconds } } }, signal)
+  const spec = waitingSpecPatch(room, { ...game, spec: withHomeClass(game.spec, relay) }, wish, config)
+  // The API server refuses some changes, which must not hold up the other sessions.
+  if (spec !== undefined)
+    await client
+      .mergePatch(ROOMS, keyOf(room), { spec }, signal)
+      .catch((error: unknown) => warn(pass, `room ${wish.room} keeps its game's earlier spec: ${messageOf(error)}`))
   // A player who waits because of a mistyped storage class goes on once the host has corrected it.
   if (!lacksClass(room)) return
   const { storageClassName = null } = withHomeClass(game.spec, relay).home
