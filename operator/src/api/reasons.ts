@@ -246,7 +246,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     Running: ok('the game has a window and stays up'),
     GameStarting: wait('the game has not shown a window for 20 s yet'),
     GameCrashed: fault(
-      'the game has crashed: it {detail}',
+      'the game has crashed: {detail}',
       'Its last lines are in status.gameCrashes. With spec.runner.logGameOutput, kubectl logs has all of them.',
     ),
     NoWindow: fault(

@@ -49,11 +49,19 @@ test('each crash is counted once, with its exit, its output and an event, and le
     room = stored(plan, room)
     return plan.events.filter(({ reason }) => reason === 'GameCrashed').map(({ note }) => note)
   })
-  const note = ['the game has crashed: it ended by SIGSEGV']
+  const note = ['the game has crashed: ended by SIGSEGV']
   assert.deepEqual(events, [note, [], note, note])
   const gameCrashes = { count: 4, lastAt: timestamp(NOW_MS), lastExit: 'ended by SIGSEGV', lastOutput: ['level 2'] }
   assert.partialDeepStrictEqual(room.status, { phase: 'Ready', restarts: 0, gameCrashes })
   assert.equal(reasons(after(room, report(crashed(4))))['GameRunning'], 'GameCrashed')
+})
+
+test('a crash whose cause is a whole clause reads as a sentence, in the event and in the condition', () => {
+  const exit = 'the game needs the shared library libFLAC.so.12, which is missing'
+  const plan = after(ROOM, report({ state: 'crashed', crashes: { count: 1, exit, output: [] } }))
+  const sentence = `the game has crashed: ${exit}`
+  assert.equal(plan.events.find(({ reason }) => reason === 'GameCrashed')?.note, sentence)
+  assert.ok(condition(plan, 'GameRunning').message?.startsWith(sentence))
 })
 
 test('crashes add up over the runners of a session, also the one that ends a runner, and start anew with the next session', () => {
