@@ -24,6 +24,7 @@ import type { Gpu, GpuChoice } from '../state/gpu.ts'
 import { hasEnded, isTerminal, ownPod } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
 import { getsUserNamespace } from '../state/user-namespaces.ts'
+import { checkDeadlineMs, expiredCheckStatus } from './check-deadline.ts'
 import type { Situation } from './conditions.ts'
 import { gpuNodesOf } from './gpu-vendor.ts'
 import { stopDeadlineMs, stopPatchOf } from './injected.ts'
@@ -95,7 +96,7 @@ export function planOfDeleted(observed: Observed): Plan {
 
 /** Plans for a room that has already failed. The failure stays in its status, and a pod that still runs is stopped. */
 export function planOfFailed(observed: Observed): Plan {
-  return { ...basePlan(observed, failedStatus(observed)), ...releaseOfFailedPod(observed) }
+  return untilCheckExpires(observed, { ...basePlan(observed, failedStatus(observed)), ...releaseOfFailedPod(observed) })
 }
 
 /** Plans a suspension: the pod is deleted, the volume stays, and the room's place at the relay becomes free. */
@@ -105,6 +106,18 @@ export function planOfSuspended(observed: Observed, status: RoomStatus): Plan {
 
 /** Plans for a room that should run. If its session has just ended, the plan stops the pod instead. */
 export function planOf(observed: Observed, situation: Situation, status: RoomStatus): Plan {
+  return untilCheckExpires(observed, planOfSession(observed, situation, status))
+}
+
+/** Returns `plan`, unless the room belongs to a `nestri check` that no longer runs. That room is suspended. */
+function untilCheckExpires(observed: Observed, plan: Plan): Plan {
+  const deadlineMs = checkDeadlineMs(observed.room)
+  if (deadlineMs === undefined) return plan
+  if (observed.nowMs < deadlineMs) return { ...plan, wakeAtMs: earliest(plan.wakeAtMs, deadlineMs) }
+  return planOfSuspended(observed, expiredCheckStatus(observed))
+}
+
+function planOfSession(observed: Observed, situation: Situation, status: RoomStatus): Plan {
   const { relay, runner, placement, stream, lifecycle } = situation
   if (lifecycle.kind !== 'goesOn') {
     return { ...planOfEndedSession(observed, status), deletePod: runner.remove, ...releaseOfFailedPod(observed) }
@@ -272,7 +285,7 @@ function crashEvent(room: Room, { gameCrashes: { count = 0, lastExit } = {} }: R
     type: 'Warning',
     reason: 'GameCrashed',
     action: 'Run',
-    note: truncateNote(`the game has crashed: it ${lastExit}`),
+    note: truncateNote(`the game has crashed: ${lastExit}`),
   }
 }
 
