@@ -35,6 +35,8 @@ const session = v.object({
   microphone: v.nullable(soundDevice),
   /** For the doctor: a file that gets a thumbnail of each frame, decoded from the encoder's output. */
   decodeTo: v.exactOptional(longText),
+  /** For `nestri check`: a file that is replaced with the newest decoded frame. The encoder then never rests. */
+  lastFrameTo: v.exactOptional(longText),
   ...directOptions.entries,
 })
 export type SessionRequest = v.InferOutput<typeof session>

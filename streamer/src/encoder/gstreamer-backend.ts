@@ -17,6 +17,7 @@ import { ENCODERS } from '../pipeline/encoders.ts'
 import { type BackendEvents, type CommandOf, type EncoderBackend, notStarted } from './backend.ts'
 import { CalmReports } from './calm-reports.ts'
 import { describeDecoder, withDecodedCopy } from './decoders.ts'
+import { withLastFrame } from './last-frame.ts'
 import type { Loopbacks } from './loopbacks.ts'
 import { probeAll } from './probe-all.ts'
 import { Prober } from './prober.ts'
@@ -85,7 +86,7 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   async #start(request: SessionRequest): Promise<Started> {
-    const { preference, decodeTo, ...parts } = request
+    const { preference, decodeTo, lastFrameTo, ...parts } = request
     const { video, source } = parts
     const gpuOf = ({ path }: Candidate): { gpu?: string } =>
       path.from === 'DMABuf' ? { gpu: preference.gpu.cardPath } : {}
@@ -108,7 +109,7 @@ export class GstreamerBackend implements EncoderBackend {
       source: source.kind === 'wayland' ? { ...source, ...gpuOf(candidate) } : source,
       encoder:
         decodeTo === undefined
-          ? native
+          ? withLastFrame(native, lastFrameTo, this.#addon)
           : { ...native, launch: withDecodedCopy(native.launch, describeDecoder(native.codec, this.#addon), decodeTo) },
       audio: request.audio === null ? null : describeAudio(request.audio),
     })
@@ -175,8 +176,8 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   setWatched(watched: boolean): void {
-    const { rest } = this.#running ?? notStarted()
-    rest.setWatched(watched)
+    const { rest, lastFrameTo } = this.#running ?? notStarted()
+    rest.setWatched(watched || lastFrameTo !== undefined)
   }
 
   setHalved(halved: boolean): void {
@@ -234,7 +235,8 @@ export class GstreamerBackend implements EncoderBackend {
     running.overlaps = overlap
     running.rest.wake()
     running.second.leaveToConnection()
-    const { native } = describeEncoder(running.candidate, running.video)
+    const { candidate, video, lastFrameTo } = running
+    const native = withLastFrame(describeEncoder(candidate, video).native, lastFrameTo, this.#addon)
     running.restarting ??= (
       overlap ? running.session.replaceEncoder(native) : running.session.restartEncoder(native)
     ).finally(() => {

@@ -41,12 +41,13 @@ export interface Running {
   timer: NodeJS.Timeout
   second: SecondEncoder
   rest: Rest
+  lastFrameTo: string | undefined
 }
 
 /** The state of a session that was opened, but not yet started. */
 export function openRunning(
   { session, candidate, timer }: Pick<Running, 'session' | 'candidate' | 'timer'>,
-  { video, sharesClipboard, microphone }: SessionRequest,
+  { video, sharesClipboard, microphone, lastFrameTo }: SessionRequest,
   emit: BackendEvents['emit'],
 ): Running {
   const shares = { clipboard: sharesClipboard, microphone: microphone !== null }
@@ -69,6 +70,7 @@ export function openRunning(
     restarting: undefined,
     overlaps: false,
     timer,
+    lastFrameTo,
     rest: new Rest((isCapturing) => session.setWatched(isCapturing)),
     second: new SecondEncoder({
       session,

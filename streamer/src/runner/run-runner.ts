@@ -5,6 +5,7 @@
 import { GAME_QUIT_MESSAGE, TERMINATED_MESSAGE } from '@nestri/protocol'
 import { messageOf, runApp, formatExitMessage, standardOutput } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
+import { openCheck } from './check/game-check.ts'
 import { readConfig, terminationLog } from './config.ts'
 import type { RunnerConfig } from './config.ts'
 import type { EarlyEncoder } from './early-encoder.ts'
@@ -52,10 +53,12 @@ export async function runRunner(
     graceSeconds,
   } = config?.settings ?? {}
   const tracker = new GameHealthTracker(args)
+  const check = config && openCheck(config.env, tracker)
   let gameOutput: readonly string[] = []
   const onChange: RoomOptions['onChange'] = (change) => {
     if (change.step === 'game') gameOutput = change.output ?? []
     standardOutput.write(`${statusLine(change)}\n`)
+    check?.onChange(change)
   }
   await runApp(
     {
@@ -69,10 +72,9 @@ export async function runRunner(
         if (config === undefined) throw configError
         if (args.length > 0)
           app.log.warn({ args }, 'the runner ignores its arguments; name the game in NESTRI_LAUNCH_CMD')
-        await runRoom(
-          { ...withGameLayout(config), openStream: makeStreamOpener(app.log), encoder, onChange, tracker },
-          app,
-        )
+        const open = makeStreamOpener(app.log)
+        const openStream: OpenStream = (stream, onStatus) => open(check?.withFrames(stream) ?? stream, onStatus)
+        await runRoom({ ...withGameLayout(config), openStream, encoder, onChange, tracker }, app)
       } catch (error) {
         const exitMessage = withCrashes(formatExitMessage(error), tracker.health.crashes)
         if (!app.signal.aborted) writeTerminationLog(terminationLog(), withGameOutput(exitMessage, gameOutput))

@@ -38,6 +38,8 @@ export interface StreamerConfig {
   directSocket?: string
   /** For the doctor: see `decodeTo` of the session request. */
   decodeTo?: string
+  /** For `nestri check`: see `lastFrameTo` of the session request. */
+  lastFrameTo?: string
   /** The GPU that was chosen for the room: it encodes, too. */
   gpu?: DrawingGpu
   /** What it did in its trial. */

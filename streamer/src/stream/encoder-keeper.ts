@@ -205,7 +205,8 @@ export class EncoderKeeper implements AsyncDisposable {
     })
     const chosen = isChosen ? this.#formats.preferenceFor(format) : {}
     const preference = { ...request.preference, ...chosen, ...tried, ...(zeroCopyEncoder && { zeroCopyEncoder }) }
-    return { ...request, preference, ...(config.decodeTo && { decodeTo: config.decodeTo }) }
+    const { decodeTo, lastFrameTo } = config
+    return { ...request, preference, ...(decodeTo && { decodeTo }), ...(lastFrameTo && { lastFrameTo }) }
   }
 
   #completeInfo(info: EncoderInfo, request: SessionRequest): EncoderInfo {
