@@ -198,3 +198,11 @@ test('sees a leader whose clock is wrong, and says what a user may not read', as
   assert.match(none.text, /cannot list resource "nestrirelays"/)
   assert.equal(none.code, 1)
 })
+
+test('names no leader whose pod is gone, although its Lease is still valid after an uninstall', async () => {
+  for (const name of ['ours', 'theirs'])
+    await send('DELETE', `/apis/apps/v1/namespaces/elsewhere/deployments/${name}`, {})
+  const spec = { holderIdentity: 'nestri-operator-0', leaseDurationSeconds: 600, renewTime: microTime(Date.now()) }
+  await send('POST', LEASES, { metadata: { name: 'nestri-operator' }, spec })
+  assert.doesNotMatch((await status(admin)).text, /nestri-operator-0 leads/)
+})

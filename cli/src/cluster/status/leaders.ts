@@ -3,7 +3,7 @@
 
 import { timeMs } from '@nestri/operator/api/conditions'
 import { keyOf, resources } from '@nestri/operator/kube/objects'
-import type { Deployment, Lease } from '@nestri/operator/kube/objects'
+import type { Deployment, Lease, ObjectKey } from '@nestri/operator/kube/objects'
 import { operatorEnv, parseEnv } from '@nestri/protocol'
 import type { OperatorSettings } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
@@ -136,12 +136,23 @@ async function judgeLease(lease: Lease | undefined, connection: Connection): Pro
   return { level: 'fault', reason: 'NoLeader', message: `not running: ${why}` }
 }
 
-/** This machine's clock may be wrong, so a Lease that seems expired gets time to show a renewal. */
-async function leaderOf(lease: Lease, { kube, signal }: Connection): Promise<string | undefined> {
+/**
+ * A Lease that seems expired, or whose holder has no pod, gets time to show a renewal. This machine's clock may be wrong,
+ * and an operator may run outside the cluster.
+ */
+async function leaderOf(lease: Lease, connection: Connection): Promise<string | undefined> {
+  const { kube, signal } = connection
   const { holderIdentity, renewTime, leaseDurationSeconds = 0 } = lease.spec ?? {}
-  if (holderIdentity && Math.abs(Date.now() - (timeMs(renewTime) ?? 0)) < leaseDurationSeconds * 1_000)
+  const isValid = Math.abs(Date.now() - (timeMs(renewTime) ?? 0)) < leaseDurationSeconds * 1_000
+  if (holderIdentity && isValid && (await hasPod({ ...keyOf(lease), name: holderIdentity }, connection)))
     return holderIdentity
   await pause(RENEWAL_MS, signal)
   const later = (await kube.client.get(resources.leases, keyOf(lease), signal))?.spec
   return later?.renewTime === renewTime ? undefined : later?.holderIdentity
+}
+
+/** False also if that may not be read. */
+async function hasPod(key: ObjectKey, { kube, signal }: Connection): Promise<boolean> {
+  const pod = await ifAllowed(kube.client.get(resources.pods, key, signal))
+  return pod !== undefined && pod !== 'forbidden' && pod.metadata.deletionTimestamp === undefined
 }
