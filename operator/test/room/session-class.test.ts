@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// A library's session whose home has a mistyped storage class, on a real API server.
+// A library's session that waits because of a mistake, such as its home's storage class, on a real API server.
 
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { applyCrds, startApiServer } from '@nestri/cluster'
+import type { Wish } from '@nestri/protocol/library'
 import { createLogger, systemClock, waitFor } from '@nestri/runtime'
 import { GAMES } from '../../src/api/game.ts'
 import { RELAYS } from '../../src/api/relay.ts'
@@ -13,6 +14,7 @@ import { createKube } from '../../src/kube/kube.ts'
 import { resources, type ResourceType } from '../../src/kube/objects.ts'
 import { SESSION_INDEXERS } from '../../src/library/informers.ts'
 import { createSessionController } from '../../src/library/session-controller.ts'
+import { waitingSpecPatch } from '../../src/library/waiting-session.ts'
 import { running } from '../kube/support.ts'
 import { CONFIG } from '../support/room-fixtures.ts'
 
@@ -31,7 +33,8 @@ const informers = {
   configMaps: kube.informer(resources.configMaps),
 }
 const recorder = { record: () => {} }
-const options = { client, informers, config: CONFIG, recorder, metrics, log, clock: systemClock }
+const config = { ...CONFIG, acceptsUnenforced: true }
+const options = { client, informers, config, recorder, metrics, log, clock: systemClock }
 const parts = [...Object.values(informers), createSessionController(options)]
 stack.use(running(async (signal) => void (await Promise.all(parts.map(async (part) => await part.run(signal))))))
 
@@ -77,4 +80,46 @@ test('a session follows the storage class of its library or game only while its 
   await until('the default class', () => homeClass() === undefined)
   await client.mergePatch(GAMES, key('kart'), { spec: { home: { storageClassName: 'local' } } })
   await until("the game's class", () => homeClass() === 'local')
+})
+
+test('a session follows its corrected game until its runner has started, unless testers cannot play that', async () => {
+  const room = 'portal-222222222222'
+  const runner = () => informers.rooms.get(key(room))?.spec.runner
+  let seconds = 600
+  const wish = async (): Promise<void> => {
+    const sessions = [{ person: 'tester', game: 'racer', room, home: 'tester', seconds: ++seconds, isTester: true }]
+    const data = { 'sessions.json': JSON.stringify({ version: 1, sessions }) }
+    await client.mergePatch(resources.configMaps, key('main-portal-sessions'), { data })
+    await until('a pass', () => informers.rooms.get(key(room))?.spec.session.maxDurationSeconds === seconds + 60)
+  }
+  const change = async (changed: object): Promise<void> => {
+    const { metadata } = await client.mergePatch(GAMES, key('racer'), { spec: { room: { runner: changed } } })
+    await until('the game', () => informers.games.get(key('racer'))?.metadata.generation === metadata.generation)
+    // The second pass shows that the first one is over.
+    await wish()
+    await wish()
+  }
+  await create(GAMES, 'racer', { title: 'Racer', room: { runner: { logGameOutput: true } } })
+  await until('the game', () => informers.games.get(key('racer')))
+  await wish()
+  const { uid } = informers.rooms.get(key(room))?.metadata ?? {}
+
+  await change({ imagePullSecrets: [{ name: 'registry' }], logGameOutput: null })
+  assert.deepEqual([runner()?.imagePullSecrets, runner()?.logGameOutput], [[{ name: 'registry' }], undefined])
+  const corrected = informers.rooms.get(key(room)) ?? assert.fail()
+  assert.partialDeepStrictEqual(corrected, { metadata: { uid }, spec: { relayRef: { name: 'main' } } })
+  const game = informers.games.get(key('racer')) ?? assert.fail()
+  const same = { person: 'tester', game: 'racer', room, home: 'tester', seconds, isTester: true } as Wish
+  assert.equal(waitingSpecPatch(corrected, game, same, CONFIG), undefined, 'an unchanged game costs no write')
+
+  await change({ allowSandbox: true })
+  assert.equal(runner()?.allowSandbox, false)
+  await change({ allowSandbox: false, env: [{ name: 'KEY', valueFrom: { secretKeyRef: { name: 'a', key: 'b' } } }] })
+  assert.deepEqual(runner()?.env, [])
+
+  const body = { status: { timestamps: { startedAt: '2027-01-01T00:00:00Z' } } }
+  await server.request('PATCH', `/apis/nestri.io/v1alpha1/namespaces/default/nestrirooms/${room}/status`, { body })
+  await until('the start', () => informers.rooms.get(key(room))?.status?.timestamps?.startedAt)
+  await change({ env: [], image: 'example.org/next' })
+  assert.equal(runner()?.image, '')
 })
