@@ -3,6 +3,7 @@
 
 import { posix } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import { findLanguage } from '@nestri/protocol/library'
 import * as v from 'valibot'
 import { readList, readSmall } from '../read/files.ts'
 import type { GameFolder } from './game-folder.ts'
@@ -35,6 +36,8 @@ export interface GameFile extends Launch {
   language?: string | undefined
   /** Runs instead of `program`, with the same arguments. */
   emulator?: PcEmulator | undefined
+  /** The fields that have an unknown name or value. */
+  ignoredFields?: string[]
 }
 
 export interface Manifest {
@@ -76,9 +79,11 @@ const itchReceipt = v.object({ game: v.object({ title: v.string() }) })
 export async function readGameFile(folder: GameFolder): Promise<GameFile> {
   const path = await folder.find(GAME_FILE, 'files')
   if (path === undefined) return {}
-  const result = v.safeParse(gameFile, JSON.parse(await readList(await folder.use(path), MAX_MANIFEST_BYTES)))
-  if (result.success) return result.output
-  throw new Error(`${v.getDotPath(result.issues[0]) ?? 'it'} ${result.issues[0].message}`)
+  const written: unknown = JSON.parse(await readList(await folder.use(path), MAX_MANIFEST_BYTES))
+  const { success, output, issues } = v.safeParse(gameFile, written)
+  if (!success) throw new Error(`${v.getDotPath(issues[0]) ?? 'it'} ${issues[0].message}`)
+  const used = new Map(Object.entries({ ...output, language: findLanguage(output.language) }))
+  return { ...output, ignoredFields: Object.keys(written as object).filter((name) => used.get(name) === undefined) }
 }
 
 /** What the stores have left in one folder. A broken file counts as missing, since the program may still be found. */

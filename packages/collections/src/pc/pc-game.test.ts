@@ -52,6 +52,7 @@ const LAYOUTS: [layout: string, program: string, files: Files][] = [
     'a.exe',
     { 'nestri-game.json': '{"language": 7, "emulator": "mame"}', 'a.exe': EXE },
   ],
+  ['an unpacked AppImage', 'AppRun', { AppRun: ELF, 'usr/bin/racer': ELF, 'usr/bin/editor': ELF }],
   ['a program in a subfolder', 'System/saga.exe', { 'System/saga.exe': EXE, 'Data/a.dat': '' }],
   ['a program two levels down', 'bin/x64_dx12/hunt.exe', { 'bin/x64_dx12/hunt.exe': EXE, 'content/a.dat': '' }],
   [
@@ -157,7 +158,7 @@ test("reads GOG's layout for Linux, and names the programs that have lost their 
   assert.deepEqual([title, icon], ['Deep Well', join(folder, 'support/icon.png')])
   assert.deepEqual([launch?.program, launch?.unexecutable], ['start.sh', ['start.sh', 'game/well']])
   chmodSync(join(folder, 'start.sh'), 0o755)
-  assert.deepEqual((await readPcGame(folder)).launch?.unexecutable, [])
+  assert.deepEqual((await readPcGame(folder)).launch?.unexecutable, ['game/well'])
 })
 
 test("follows itch.io's action play, and takes the title from its receipt", async () => {

@@ -14,10 +14,10 @@ import type { GameFile, Launch, PcEmulator } from './manifests.ts'
 import type { ProgramKind } from './program.ts'
 import { isDosProgram, ProgramSearch } from './search.ts'
 import type { FoundLaunch, Program } from './search.ts'
+import { findUnexecutable } from './unexecutable.ts'
 
 const MAX_CANDIDATES = 20
 const MAX_NAMED_CANDIDATES = 5
-const MAX_UNEXECUTABLE = 8
 const COVER_NAMES = ['cover', 'folder'].flatMap((stem) =>
   ['png', 'jpg', 'jpeg', 'webp'].map((type) => `${stem}.${type}`),
 )
@@ -31,7 +31,7 @@ export interface PcLaunch {
   bits?: 32 | 64 | undefined
   arguments: string[]
   startFolder: string
-  /** The Linux programs that lack the executable bit: `program`, and those that a script may start. */
+  /** The Linux programs that lack the executable bit: `program`, and those that it may start, the likeliest first. */
   unexecutable: string[]
   /** The code of one of `LANGUAGES`. */
   language?: string | undefined
@@ -48,6 +48,10 @@ export interface PcGame {
   problem: string | undefined
   /** If there is no `launch`: the programs among which the host can choose, outermost first. */
   candidates: string[]
+  /** Whether its only problem is that nothing says which of the candidates to start. */
+  needsChoice: boolean
+  /** What is wrong with `nestri-game.json`, even if the host's choice lets the game start. */
+  gameFile: { problem: string | undefined; ignoredFields: string[] }
   /** The absolute path of an image. */
   cover: string | undefined
   /** For want of a cover: the absolute path of a file for `readIcon`. */
@@ -83,6 +87,11 @@ export async function readPcGame(path: string, choice: Launch = {}): Promise<PcG
     launch: isPlayable ? launch : undefined,
     problem: isPlayable ? undefined : launch,
     candidates: isPlayable ? [] : pathsOf(search.candidates),
+    needsChoice: search.candidates.length > 0 && launch === missingProgram({ folder, search }),
+    gameFile:
+      own instanceof Error
+        ? { problem: own.message, ignoredFields: [] }
+        : { problem: undefined, ignoredFields: own.ignoredFields ?? [] },
     cover,
     icon: cover === undefined ? await iconOf(folder, search.icon, isPlayable ? launch : undefined) : undefined,
     stamps: folder.stamps,
@@ -163,7 +172,7 @@ async function launchOf(program: Program, sources: Omit<Launch, 'program'>[], fo
     bits: program.bits,
     arguments: sources.find((one) => one.arguments !== undefined)?.arguments ?? [],
     startFolder,
-    unexecutable: await unexecutableOf(program, folder),
+    unexecutable: await findUnexecutable(program, folder),
   }
 }
 
@@ -193,16 +202,6 @@ function missingProgram({ folder, search: { candidates, rejected } }: Reading): 
   if (candidates.length > 0) return `it has several programs, so the host has to choose one: ${named}${more}`
   const [first] = rejected
   return failureOf(folder) ?? (first ? rejection(first) : 'no program for Windows or Linux was found in its folder')
-}
-
-/** A script that has lost its mode starts programs that have lost theirs. */
-async function unexecutableOf(program: Program, folder: GameFolder): Promise<string[]> {
-  if (program.kind === 'windows' || program.isExecutable) return []
-  if (!program.isScript) return [program.path]
-  const search = new ProgramSearch(folder)
-  await search.findAll()
-  const others = search.candidates.filter(({ kind, isExecutable }) => kind !== 'windows' && !isExecutable)
-  return [...new Set([program.path, ...pathsOf(others)])].slice(0, MAX_UNEXECUTABLE)
 }
 
 async function coverOf(folder: GameFolder): Promise<string | undefined> {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { chmodSync, mkdtempDisposableSync, realpathSync } from 'node:fs'
+import { chmodSync, mkdtempDisposableSync, readFileSync, realpathSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -61,6 +61,24 @@ for (const name of ['a=b', '-i', '$(false) "x'])
       const [command = '', ...words] = roomOf(launch ?? assert.fail(), choice, temporary.path).launchCommand
       assert.equal(execFileSync(command, words).toString(), `${temporary.path}/${name}\n--\na b\n`)
     })
+
+for (const [layout, program, mode] of [
+  ["Ren'Py", 'lib/py3-linux-x86_64/Story', 0o644],
+  ['Java', 'jre/bin/java', 0o644],
+  ['a script that has its bit', 'bin/game.x86_64', 0o755],
+  ['a helper', 'chrome_crashpad_handler', 0o755],
+] as const)
+  test(`starts a game whose programs have lost their executable bit: ${layout}`, async () => {
+    using temporary = mkdtempDisposableSync(join(realpathSync(tmpdir()), 'nestri-pc-'))
+    const tools = Array.from({ length: 40 }, (_, at) => [`jre/bin/a${at}`, '#!/bin/sh\n'] as const)
+    const files = { 'start.sh': `#!/bin/sh\nexec ./${program} "$@"\n`, [program]: readFileSync('/usr/bin/echo') }
+    writeFiles(temporary.path, { ...Object.fromEntries(tools), ...files })
+    chmodSync(join(temporary.path, 'start.sh'), mode)
+    const choice = { program: 'start.sh', arguments: Array.from({ length: 20 }, () => 'x') }
+    const { launch } = await readPcGame(temporary.path, choice)
+    const [command = '', ...words] = roomOf(launch ?? assert.fail(), choice, temporary.path).launchCommand
+    assert.equal(String(execFileSync(command, words, { cwd: temporary.path })).trim(), choice.arguments.join(' '))
+  })
 
 test('refuses a command that would reach further than the game, or that no room takes', () => {
   const problem = (launch: PcLaunch, choice?: PcChoice) => Object.values(pcRoom(launch, '/pc/A', choice)).join()

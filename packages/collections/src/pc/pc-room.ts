@@ -53,7 +53,7 @@ export function pcRoom(launch: PcLaunch, folder: string, choice: PcChoice = {}):
   const isWindows = launch.kind === 'windows'
   const start = posix.resolve(folder, launch.startFolder)
   const enter = start === posix.resolve(folder) ? [] : ['env', '-C', start]
-  const { command, env, folders } = isWindows ? windowsStart(choice) : linuxStart(launch, folder, enter.length > 0)
+  const { command, env, folders } = isWindows ? windowsStart(choice) : linuxStart(launch, folder, enter.length)
   const own = [...command, posix.join(folder, launch.program), ...launch.arguments]
   const launchCommand = [...enter, ...(emulatorCommand(launch, choice) ?? own)]
   const outside = isWindows ? undefined : outsideArgument(launch, folder, choice)
@@ -105,13 +105,19 @@ function windowsStart({ wine, proton, umuRun }: PcChoice): Start {
   }
 }
 
-function linuxStart({ program, kind, unexecutable }: PcLaunch, folder: string, isAfterEnv: boolean): Start {
+/** @param wordsBefore those of `env`, if the command begins with it */
+function linuxStart(launch: PcLaunch, folder: string, wordsBefore: number): Start {
+  const { program, kind, unexecutable } = launch
+  const shell = ['sh', '-c', START_SCRIPT, 'sh']
+  const spareWords = MAX_WORDS - wordsBefore - [...shell, '--', program, ...launch.arguments].length
+  // A helper that does not fit into the command must not keep the game from starting.
+  const files = unexecutable
+    .filter((path, at) => path === program || at < spareWords)
+    .map((path) => posix.join(folder, path))
   // `env` takes a path with an equals sign for a variable.
-  const needsShell = unexecutable.length > 0 || (isAfterEnv && posix.join(folder, program).includes('='))
+  const needsShell = files.length > 0 || (wordsBefore > 0 && posix.join(folder, program).includes('='))
   return {
-    command: needsShell
-      ? ['sh', '-c', START_SCRIPT, 'sh', ...unexecutable.map((path) => posix.join(folder, path)), '--']
-      : [],
+    command: needsShell ? [...shell, ...files, '--'] : [],
     // Neither a sandbox nor a pod has FUSE.
     env: kind === 'app-image' ? [{ name: 'APPIMAGE_EXTRACT_AND_RUN', value: '1' }] : [],
     folders: [],

@@ -78,7 +78,8 @@ export class ProgramSearch {
     const batches = await this.#startingBatches()
     this.batch = startBatch(batches, this.candidates)
     // A batch file comes last, because a game that already starts without it must keep its program.
-    const program = bestVariant(this.candidates) ?? wrapperScript(this.candidates) ?? this.batch
+    const program =
+      bestVariant(this.candidates) ?? wrapperScript(this.candidates) ?? appRun(this.candidates) ?? this.batch
     this.candidates.unshift(...batches)
     return program && { program }
   }
@@ -185,6 +186,11 @@ export class ProgramSearch {
   }
 }
 
+/** Whether a file of this name is worth opening. Shared libraries are not. */
+export function mayBeProgram(name: string): boolean {
+  return (PROGRAM_EXTENSION.test(name) || BARE_NAME.test(name)) && !/\.so(\.|$)/.test(name)
+}
+
 /** Whether it is an `.exe` for DOS or Windows 3. */
 export function isDosProgram({ kind, bits, isScript }: ProgramFacts): boolean {
   return kind === 'windows' && bits === undefined && !isScript
@@ -245,6 +251,13 @@ function startBatch(batches: readonly Program[], programs: readonly Program[]): 
   const named = batches.filter((one) => depthOf(one) <= outermost && START_BATCH.test(posix.basename(one.path)))
   const above = batches.filter((one) => depthOf(one) < outermost && !TOOL_BATCH.test(posix.basename(one.path)))
   return [named, above].find(({ length }) => length === 1)?.[0]
+}
+
+/** An unpacked AppImage starts with AppRun, which lies above its other programs or is a link to one. */
+function appRun(programs: readonly Program[]): Program | undefined {
+  const found = programs.find(({ path }) => posix.basename(path) === 'AppRun')
+  const folder = found?.path.slice(0, -'AppRun'.length) ?? ''
+  return programs.every(({ path }) => path.startsWith(folder)) ? found : undefined
 }
 
 /** The only script of a Linux game usually sets the path of its libraries, and starts a program beside or below it. */
