@@ -32,11 +32,19 @@ export function ownProgram(name) {
   return ['--conditions=source', file ?? join(root, `${name}.ts`)]
 }
 
-/** The folder for what is expensive to make and belongs to no clone: NESTRI_CACHE, else XDG_CACHE_HOME/nestri, else ~/.cache/nestri. */
+/**
+ * The folder for what is expensive to make and belongs to no clone: NESTRI_CACHE, else XDG_CACHE_HOME/nestri, else
+ * ~/.cache/nestri. A user without a home gets one in the clone.
+ */
 export function cacheRoot(env = process.env) {
   if (env.NESTRI_CACHE) return env.NESTRI_CACHE
   if (env.XDG_CACHE_HOME) return join(env.XDG_CACHE_HOME, 'nestri')
-  return join(env.HOME || homedir(), '.cache', 'nestri')
+  try {
+    return join(env.HOME || homedir(), '.cache', 'nestri')
+  } catch {
+    // A CI container may run as a user that passwd lacks. The cache holds programs, so a name in /tmp would not be safe.
+    return join(root, 'build', 'cache')
+  }
 }
 
 /** All files under `folder`, sorted, leaving out the names in `without`. */
