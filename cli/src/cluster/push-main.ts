@@ -2,7 +2,7 @@
 // `nestri push`: uploads a game's folder as an image, and prints the objects that run it. It needs no cluster.
 
 import { realpath, stat } from 'node:fs/promises'
-import { dirname, join, resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { EXIT_USAGE, UsageError } from '@nestri/command-line'
 import type { Parsed } from '@nestri/command-line'
 import { formatBytes } from '@nestri/protocol/library'
@@ -11,9 +11,11 @@ import { stringify } from 'yaml'
 import { runCommand } from '../run-command.ts'
 import { readCommandConfig } from './config.ts'
 import { listBuild } from './push/build-folder.ts'
-import type { Entry } from './push/build-folder.ts'
-import { hasVersion, versionedWrapper } from './push/build-layout.ts'
+import type { Listing } from './push/build-folder.ts'
+import { versionedWrapper } from './push/build-layout.ts'
 import { findCredentials } from './push/credentials.ts'
+import { describeLeftOut } from './push/left-out.ts'
+import type { Patterns } from './push/left-out.ts'
 import { pushImage } from './push/push-image.ts'
 import { findGame, objectsOf } from './push/pushed-game.ts'
 import type { GameChoices, PushedGame } from './push/pushed-game.ts'
@@ -25,18 +27,17 @@ interface Push {
   folder: string
   reference: Reference
   choices: GameChoices
+  patterns: Patterns
   allowsPlainHttp: boolean
 }
 
 interface Build {
-  root: string
-  entries: Entry[]
+  listing: Listing
   game: PushedGame
 }
 
 const DNS_LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/
 const SECRET_NAME = /^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/
-const MAX_WARNINGS = 20
 /** kubectl reads YAML 1.1, in which a title like `No` needs quotes. */
 const YAML = { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false } as const
 
@@ -66,45 +67,58 @@ function readArguments({ values, positionals }: Parsed<'push'>): Push {
     folder: resolve(readCommandConfig().workingFolder, folder),
     reference,
     choices: { name, title, program, pullSecret, isRoom: values.room },
+    patterns: { exclude: [values.exclude ?? []].flat(), include: [values.include ?? []].flat() },
     allowsPlainHttp: values['plain-http'],
   }
 }
 
-async function readBuild(folder: string, choices: GameChoices, signal: AbortSignal): Promise<Build> {
+async function readBuild(
+  { folder, choices, patterns }: Pick<Push, 'folder' | 'choices' | 'patterns'>,
+  signal: AbortSignal,
+): Promise<Build> {
   if (!(await stat(folder)).isDirectory()) throw new Error('it is a file. Unpack it, and push its folder')
   // Saved games beside the game's files are kept by their path, which must therefore have no version.
   const wrapper = await versionedWrapper(folder)
   if (wrapper !== undefined) {
-    const program = choices.program?.replace(/^\.\//, '').replace(`${wrapper}/`, '')
-    return await readBuild(join(folder, wrapper), { ...choices, program }, signal)
+    const within = (path: string): string => {
+      const start = [`./${wrapper}/`, `/${wrapper}/`, `${wrapper}/`].find((one) => path.startsWith(one))
+      return start === undefined ? path : `./${path.slice(start.length)}`
+    }
+    return await readBuild(
+      {
+        folder: join(folder, wrapper),
+        choices: { ...choices, program: choices.program && within(choices.program) },
+        patterns: { exclude: patterns.exclude?.map(within), include: patterns.include?.map(within) },
+      },
+      signal,
+    )
   }
-  const root = await realpath(folder)
-  const { entries, skipped } = await listBuild(root, signal)
-  const game = await findGame(folder, entries, choices)
-  for (const sentence of skipped.slice(0, MAX_WARNINGS)) report(`Warning: ${sentence}`)
-  if (skipped.length > MAX_WARNINGS) report(`Warning: ${skipped.length - MAX_WARNINGS} more are left out.`)
-  if (hasVersion(dirname(game.program)))
-    report(`Warning: if the next build renames ${dirname(game.program)}, the game does not find what it saved there.`)
-  for (const entry of entries)
-    if (entry.type === 'File' && game.unexecutable.includes(entry.path)) entry.isExecutable = true
-  return { root, entries, game }
+  const listing = await listBuild(await realpath(folder), signal, patterns)
+  for (const line of describeLeftOut(listing.leftOut)) report(line)
+  const game = await findGame(folder, listing, choices)
+  for (const sentence of [...listing.unmatched, ...game.warnings]) report(`Warning: ${sentence}`)
+  return { listing, game }
 }
 
-async function push({ folder, reference, choices, allowsPlainHttp }: Push, signal: AbortSignal): Promise<object[]> {
-  const { root, entries, game } = await readBuild(folder, choices, signal)
-  const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0)
+async function push(request: Push, signal: AbortSignal): Promise<object[]> {
+  const { reference, allowsPlainHttp } = request
+  const { listing, game } = await readBuild(request, signal)
+  const bytes = listing.entries.reduce((sum, entry) => sum + entry.bytes, 0)
   report(`Pushing ${game.title} (${formatBytes(bytes)}), which starts with ${game.program}.`)
   const { env } = readCommandConfig()
   using registry = new Registry({
     env,
     reference,
     allowsPlainHttp,
-    credentials: async () => await findCredentials(reference.registry, env),
-    onRetry: (problem) => report(`Trying again, because ${problem}`),
+    credentials: async () => await findCredentials(reference, env),
+    onRetry: (problem, waitMs) => report(`Trying again in ${Math.ceil(waitMs / 1_000)} s, because ${problem}`),
     signal,
   })
-  await registry.connect()
-  const digest = await pushImage({ root, entries }, registry, { report, signal })
+  const digest = await pushImage({ ...listing, program: game.program }, registry, { report, signal })
+  if (game.pullSecret === undefined && (await registry.hasLoggedIn()))
+    report(
+      `Warning: the push used a login. If the nodes need one to pull from ${reference.registry}, add --pull-secret.`,
+    )
   return objectsOf(game, { image: `${reference.registry}/${reference.repository}:${reference.tag}@${digest}`, bytes })
 }
 

@@ -12,8 +12,11 @@ export interface Challenged {
   send: (url: URL, request: Request) => Promise<Reply>
 }
 
-/** The value for the header Authorization. Undefined if we have nothing that the registry accepts. */
-export async function authorize(challenged: Challenged): Promise<string | undefined> {
+/**
+ * The value for the header Authorization, or the reply of a token service that gives no token. Undefined if the registry
+ * wants a password and we have none.
+ */
+export async function authorize(challenged: Challenged): Promise<string | Reply | undefined> {
   const { challenge, repository, credentials, send } = challenged
   const basic =
     credentials && 'username' in credentials
@@ -28,9 +31,9 @@ export async function authorize(challenged: Challenged): Promise<string | undefi
     credentials && 'refreshToken' in credentials
       ? await send(realm, refreshRequest(credentials.refreshToken, query))
       : await send(withQuery(realm, query), { method: 'GET', headers: basic ? { authorization: basic } : {} })
-  if (reply.status === 401 || reply.status === 403) return undefined
-  const token = reply.status === 200 ? tokenIn(reply.text) : undefined
-  if (token === undefined) throw new Error(`the token service ${realm.host} gave no token (status ${reply.status})`)
+  if (reply.status !== 200) return reply
+  const token = tokenIn(reply.text)
+  if (token === undefined) throw new Error(`the token service ${realm.host} gave no token`)
   return `Bearer ${token}`
 }
 
@@ -44,7 +47,7 @@ export function withQuery(url: URL, query: Record<string, string>): URL {
 function refreshRequest(token: string, query: Record<string, string>): Request {
   const form = { grant_type: 'refresh_token', refresh_token: token, client_id: 'nestri', ...query }
   const headers = { 'content-type': 'application/x-www-form-urlencoded' }
-  return { method: 'POST', headers, body: new URLSearchParams(form).toString() }
+  return { method: 'POST', headers, body: new URLSearchParams(form).toString(), isSecret: true }
 }
 
 function tokenIn(json: string): string | undefined {

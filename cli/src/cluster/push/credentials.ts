@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the credentials that `docker login` has stored for a registry: in config.json, or with a credential helper.
+// Finds the credentials that Docker or Podman has stored for a registry: in a file, or with a credential helper.
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,12 +11,16 @@ import type { Environment } from '@nestri/protocol'
 import { fileProblem, messageOf } from '@nestri/runtime'
 import * as v from 'valibot'
 import { DOCKER_HUB } from './reference.ts'
+import type { Reference } from './reference.ts'
 
 /** A `refreshToken` is what Docker calls an identity token. */
 export type Credentials = { username: string; password: string } | { refreshToken: string }
+/** `source` names the file, variable or helper that has them. */
+export type Login = Credentials & { source: string }
 
 /** The name under which Docker stores the login of Docker Hub. */
 const DOCKER_HUB_SERVER = 'https://index.docker.io/v1/'
+const PODMAN_FILE = 'auth.json'
 /** A helper may ask its user to unlock a keyring. */
 const HELPER_WITHIN_MS = 120_000
 
@@ -40,28 +44,67 @@ const dockerConfig = v.pipe(
 const helperAnswer = v.pipe(v.string(), v.parseJson(), v.object({ Username: v.string(), Secret: v.string() }))
 
 /**
- * Undefined if the user has not logged in to this registry.
- * @throws if the file or its helper is broken. The message quotes neither.
+ * Docker's login, else Podman's, else that of DOCKER_AUTH_CONFIG. Undefined if there is none for this repository.
+ * @throws if a file or its helper is broken. The message quotes neither.
  */
-export async function findCredentials(registry: string, env: Environment): Promise<Credentials | undefined> {
-  const file = join(env['DOCKER_CONFIG'] || join(env['HOME'] || homedir(), '.docker'), 'config.json')
-  const stored = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return ''
-    throw new Error(fileProblem(error) ?? messageOf(error))
-  })
-  const { success, output: config } = v.safeParse(dockerConfig, stored)
-  if (!success) throw new Error(`${file} is not a configuration of Docker`)
-  const server = registry === DOCKER_HUB ? DOCKER_HUB_SERVER : registry
-  const entryIn = <T>(entries: Record<string, T>): T | undefined =>
-    Object.entries(entries).find(([key]) => [hostOf(server), registry].includes(hostOf(key)))?.[1]
-  const helper = entryIn(config.credHelpers) ?? config.credsStore
-  const ofHelper = helper === '' ? undefined : await askHelper(`docker-credential-${helper}`, server, env)
-  return ofHelper ?? fromLogin(entryIn(config.auths))
+export async function findCredentials(reference: Reference, env: Environment): Promise<Login | undefined> {
+  for (const file of loginFiles(env)) {
+    const stored = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
+      // A container often inherits the path of a folder that belongs to another user.
+      if (['ENOENT', 'ENOTDIR'].includes(error.code ?? '') || (error.code === 'EACCES' && file.endsWith(PODMAN_FILE)))
+        return ''
+      throw new Error(fileProblem(error) ?? messageOf(error))
+    })
+    const found = await loginIn({ stored, source: file }, reference, env)
+    if (found !== undefined) return found
+  }
+  return await loginIn({ stored: env['DOCKER_AUTH_CONFIG'] ?? '', source: 'DOCKER_AUTH_CONFIG' }, reference, env)
 }
 
-/** Older logins are stored under a URL. */
-function hostOf(server: string): string {
-  return server.replace(/^https?:\/\//, '').replace(/\/.*/, '')
+function loginFiles(env: Environment): string[] {
+  const home = homeOf(env)
+  const below = (folder: string | undefined, path: string): string | undefined => folder && join(folder, path)
+  return [
+    below(env['DOCKER_CONFIG'] || below(home, '.docker'), 'config.json'),
+    env['REGISTRY_AUTH_FILE'],
+    below(env['XDG_RUNTIME_DIR'], `containers/${PODMAN_FILE}`) ||
+      `/run/containers/${process.getuid?.()}/${PODMAN_FILE}`,
+    below(env['XDG_CONFIG_HOME'] || below(home, '.config'), `containers/${PODMAN_FILE}`),
+  ].filter((file): file is string => Boolean(file))
+}
+
+/** Undefined for a user that passwd lacks, as in some CI containers. */
+function homeOf(env: Environment): string | undefined {
+  try {
+    return env['HOME'] || homedir()
+  } catch {
+    return undefined
+  }
+}
+
+async function loginIn(
+  { stored, source }: { stored: string; source: string },
+  reference: Reference,
+  env: Environment,
+): Promise<Login | undefined> {
+  const { success, output: config } = v.safeParse(dockerConfig, stored)
+  if (!success) throw new Error(`${source} is not a configuration of Docker or Podman`)
+  const helper = entryFor(reference, config.credHelpers) ?? config.credsStore
+  const program = `docker-credential-${helper}`
+  const server = reference.registry === DOCKER_HUB ? DOCKER_HUB_SERVER : reference.registry
+  const ofHelper = helper === '' ? undefined : await askHelper(program, server, env)
+  if (ofHelper !== undefined) return { ...ofHelper, source: program }
+  const own = fromLogin(entryFor(reference, config.auths))
+  return own && { ...own, source }
+}
+
+/** Podman can store a login for a part of a registry, and the narrowest one counts. Older logins are stored under a URL. */
+function entryFor<T>({ registry, repository }: Reference, entries: Record<string, T>): T | undefined {
+  const scopeOf = (key: string): string =>
+    key.replace(/^https?:\/\/([^/]*).*|\/(v[12]\/?)?$/, '$1').replace(/^index\.docker\.io$/, DOCKER_HUB)
+  return Object.entries(entries)
+    .filter(([key]) => `${registry}/${repository}/`.startsWith(`${scopeOf(key)}/`))
+    .sort(([a], [b]) => scopeOf(b).length - scopeOf(a).length)[0]?.[1]
 }
 
 function fromLogin(entry: v.InferOutput<typeof login> | undefined): Credentials | undefined {
@@ -80,7 +123,7 @@ async function askHelper(program: string, server: string, env: Environment): Pro
   // A helper may end without reading. Its exit status then says why.
   helper.stdin.on('error', () => undefined).end(server)
   const [output] = await Promise.all([text(helper.stdout), once(helper, 'close')]).catch((error: unknown) => {
-    throw new Error(`Docker's configuration names the helper ${program}, which cannot be run: ${messageOf(error)}`)
+    throw new Error(`your login names the helper ${program}, which cannot be run: ${messageOf(error)}`)
   })
   if (helper.exitCode !== 0 && /credentials not found/i.test(output)) return undefined
   if (helper.exitCode !== 0) throw new Error(`${program} has failed: ${output.trim().slice(0, 200)}`)

@@ -9,6 +9,8 @@ import type { Environment } from '@nestri/protocol'
 import { isLoopback } from './reference.ts'
 
 export interface Reply {
+  /** Of the request that got this reply. */
+  url: URL
   status: number
   header: (name: string) => string
   text: string
@@ -19,6 +21,8 @@ export interface Request {
   headers?: Record<string, string>
   /** A function gives the body anew for each attempt. */
   body?: string | (() => AsyncIterable<Buffer>)
+  /** Whether the body must not follow a redirect to another origin. */
+  isSecret?: boolean
 }
 
 /** Without any traffic. A registry may verify a large blob for minutes before it answers. */
@@ -52,7 +56,7 @@ export class HttpClient implements Disposable {
       const [response] = (await once(sent, 'response')) as [http.IncomingMessage]
       let text = ''
       for await (const chunk of response) if ((text += String(chunk)).length > MAX_REPLY_CHARS) break
-      return { status: response.statusCode ?? 0, text, header: (name) => String(response.headers[name] ?? '') }
+      return { url, status: response.statusCode ?? 0, text, header: (name) => String(response.headers[name] ?? '') }
     } finally {
       source?.destroy()
       if (!sent.writableEnded) sent.destroy()

@@ -6,7 +6,7 @@ import { dirname } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Header, Pax } from 'tar'
 import type { HeaderData } from 'tar'
-import { changedError } from './build-folder.ts'
+import { asChanged, changedError } from './build-folder.ts'
 import type { Entry } from './build-folder.ts'
 
 const BLOCK_BYTES = 512
@@ -62,9 +62,17 @@ function headerOf(fields: HeaderData): Buffer {
   return needsPax ? Buffer.concat([new Pax(data).encode(), block]) : block
 }
 
+function openListed(file: string): number {
+  try {
+    // A link or a pipe may have taken the place of the file, or of a folder above it.
+    return openSync(file, constants.O_NOFOLLOW | constants.O_NONBLOCK)
+  } catch (error) {
+    throw asChanged(error)
+  }
+}
+
 function* contentOf(file: string, listed: { bytes: number; inode: number }): Generator<Buffer> {
-  // A link or a pipe may have taken the place of the file, or of a folder above it.
-  const descriptor = openSync(file, constants.O_NOFOLLOW | constants.O_NONBLOCK)
+  const descriptor = openListed(file)
   try {
     const { size, ino } = fstatSync(descriptor)
     if (size !== listed.bytes || ino !== listed.inode) throw changedError(file)

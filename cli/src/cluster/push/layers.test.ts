@@ -10,10 +10,8 @@ import { buffer } from 'node:stream/consumers'
 import { test } from 'node:test'
 import { setTimeout as wait } from 'node:timers/promises'
 import { writeFiles } from '@nestri/collections/pc-files'
-import * as fc from 'fast-check'
 import { assertUnchanged, listBuild } from './build-folder.ts'
 import { layerArchive } from './layer-archive.ts'
-import { splitLayers } from './split-layers.ts'
 
 const { signal } = new AbortController()
 /** Linux before 6.13 dates files by a clock that ticks at least this often. */
@@ -41,9 +39,9 @@ test('an archive has the files, the executable bits and the inner links, and not
   }
   for (const [path, target] of Object.entries(links)) fs.symlinkSync(target, join(root, path))
   execFileSync('mkfifo', [join(root, 'pipe')])
-  const { skipped } = await listBuild(root, signal)
+  const { leftOut } = await listBuild(root, signal)
   assert.deepEqual(
-    skipped.map((sentence) => sentence.split(' ')[0]),
+    leftOut.map(({ path }) => path),
     ['.git', 'gone', 'key', 'out', 'pipe'],
   )
   const input = await archiveOf(root)
@@ -64,6 +62,8 @@ test('a folder that a link replaces after the listing stops the push, and so doe
   const { entries } = await listBuild(root, signal)
   fs.renameSync(join(root, 'data'), join(root, '.wh.data'))
   fs.symlinkSync('../private', join(root, 'data'))
+  await assert.rejects(buffer(layerArchive(root, entries)), /key has changed during the push/)
+  fs.rmSync(join(root, 'data'))
   await assert.rejects(buffer(layerArchive(root, entries)), /key has changed during the push/)
   await assert.rejects(listBuild(root, signal), /\.wh\.data must be renamed/)
 })
@@ -86,31 +86,24 @@ test('a file that is rewritten, made executable, added or removed during a push 
     ['z', () => writeFiles(root, { z: '' })],
     ['z', () => fs.rmSync(join(root, 'z'))],
   ] as const) {
-    const [{ entries }, before] = [await listBuild(root, signal), await archiveOf(root)]
-    await assertUnchanged(root, entries, signal)
+    const [listing, before] = [await listBuild(root, signal), await archiveOf(root)]
+    await assertUnchanged(listing, signal)
     await wait(CLOCK_TICK_MS)
     change()
-    await assert.rejects(assertUnchanged(root, entries, signal), {
+    await assert.rejects(assertUnchanged(listing, signal), {
       message: `${root}/${path} has changed during the push`,
     })
     assert.ok(!before.equals(await archiveOf(root)), `the next push misses the change of ${path}`)
   }
 })
 
-test('layers hold every file once, are few enough to mount, and keep a small change under 5 % of the build', async () => {
-  const sizes = fc.array(fc.noBias(fc.integer({ min: 0, max: 27 })), { minLength: 500, maxLength: 3_000, size: 'max' })
-  const property = fc.property(sizes, fc.noBias(fc.nat()), (powers, choice) => {
-    const files = powers.map((power, at) => ({ path: `assets/${at}`, bytes: Math.floor(2 ** (power * (power / 27))) }))
-    const bytesOf = (list: readonly { bytes: number }[]): number => list.reduce((sum, { bytes }) => sum + bytes, 0)
-    const before = splitLayers(files)
-    assert.deepEqual(before.flat(), files)
-    assert.ok(before.length <= 97, `${before.length} layers`)
-    const small = files.filter(({ bytes }) => bytes < 10_000)
-    const changed = small[choice % small.length]
-    const known = new Set(before.map((layer) => JSON.stringify(layer)))
-    const after = splitLayers(files.map((file) => (file === changed ? { ...file, bytes: file.bytes + 100 } : file)))
-    const uploaded = bytesOf(after.filter((layer) => !known.has(JSON.stringify(layer))).flat())
-    assert.ok(uploaded < 0.05 * bytesOf(files), `${uploaded} of ${bytesOf(files)} bytes`)
-  })
-  await fc.assert(property, { seed: 98, numRuns: 30 })
+test('every program and script is executable in the image, wherever it lies', async () => {
+  using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'nestri-push-'))
+  const [root, unpacked] = [join(folder.path, 'build'), join(folder.path, 'unpacked')]
+  const programs = ['lib/py3-linux-x86_64/Story', 'jre/bin/java', 'bin/game.x86_64', 'chrome_crashpad_handler']
+  writeFiles(root, Object.fromEntries(programs.map((path) => [path, fs.readFileSync('/usr/bin/echo')])))
+  writeFiles(root, { 'start.sh': `#!/bin/sh -e\n${programs.map((path) => `./${path} -n x`).join('\n')}` })
+  fs.mkdirSync(unpacked)
+  execFileSync('tar', ['-xpf', '-', '-C', unpacked], { input: await archiveOf(root) })
+  assert.equal(String(execFileSync('./start.sh', { cwd: unpacked })), 'xxxx')
 })

@@ -9,7 +9,8 @@ import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import { listBuild } from './build-folder.ts'
 import { hasVersion, libraryFolders, versionedWrapper } from './build-layout.ts'
-import { findGame } from './pushed-game.ts'
+import type { Patterns } from './left-out.ts'
+import { findGame, type GameChoices } from './pushed-game.ts'
 
 const top = fs.mkdtempSync(join(tmpdir(), 'nestri-layout-'))
 after(() => fs.rmSync(top, { recursive: true }))
@@ -24,9 +25,9 @@ function build(name: string, paths: string[]): string {
   return join(top, name)
 }
 
-async function gameIn(folder: string) {
-  const { entries } = await listBuild(folder, new AbortController().signal)
-  return await findGame(folder, entries, { name: 'racer', isRoom: false })
+async function gameIn(folder: string, options: Partial<GameChoices> & Patterns = {}) {
+  const listing = await listBuild(folder, new AbortController().signal, options)
+  return await findGame(folder, listing, { name: 'racer', isRoom: false, ...options })
 }
 
 test("the game looks for libraries in its own folders, and then on the image's path", async () => {
@@ -41,6 +42,49 @@ test("the game looks for libraries in its own folders, and then on the image's p
 test('a game without libraries starts directly, and several unrelated programs need a choice', async () => {
   assert.deepEqual((await gameIn(build('plain', ['racer']))).room.launchCommand, ['/games/racer'])
   await assert.rejects(gameIn(build('several', ['one', 'two'])), /Choose one with --program: one, two/)
+})
+
+test('an invalid nestri-game.json stops the push with its cause, whatever names the program', async () => {
+  const folder = build('broken', ['racer'])
+  for (const [json, cause] of [
+    ['{"title": "Racer", "arguments": ["--demo-only"],}', /nestri-game.json is broken: .*line 1 column 49/],
+    ['// a comment\n{}', /nestri-game.json is broken/],
+    ['', /nestri-game.json is broken/],
+    ['{"title": null}', /nestri-game.json is broken: title must be a text/],
+    ['{"startFolder": "gone"}', /the start folder gone is not in/],
+  ] as const) {
+    fs.writeFileSync(join(folder, 'nestri-game.json'), json)
+    for (const options of [{}, { name: 'other' }, { program: 'racer' }])
+      await assert.rejects(gameIn(folder, options), cause)
+  }
+  fs.writeFileSync(join(folder, 'nestri-game.json'), '{"program": "gone"}')
+  await assert.rejects(gameIn(folder), /the program gone is not in/)
+})
+
+test('a script with CRLF, an ignored field and a file in the way of a mount each get a warning', async () => {
+  const folder = build('warned', ['bin/game', 'sys'])
+  fs.writeFileSync(join(folder, 'start.sh'), '#!/bin/sh\r\nexec bin/game\r\n')
+  fs.writeFileSync(join(folder, 'nestri-game.json'), '{"title": "A", "args": [], "language": "tlh"}')
+  const [crlf = '', fields = '', mount = '', ...others] = (await gameIn(folder)).warnings
+  assert.match(crlf, /CRLF.*: start\.sh$/)
+  assert.match(fields, /nestri-game.json are ignored.*: args, language$/)
+  assert.match(mount, /Rename: sys$/)
+  assert.deepEqual(others, [])
+})
+
+test('an AppDir starts with AppRun, which is a link to its program', async () => {
+  const folder = build('AppDir', ['usr/bin/game'])
+  fs.symlinkSync('usr/bin/game', join(folder, 'AppRun'))
+  assert.equal((await gameIn(folder)).program, 'AppRun')
+  await assert.rejects(gameIn(folder, { exclude: ['usr'] }), /starts with AppRun, but usr is left out/)
+})
+
+test('a program that is left out is no candidate, and a file that the command names must be pushed', async () => {
+  const folder = build('partly', ['game', 'tools/editor', 'Game_DoNotShip/tool', '.env.game'])
+  assert.equal((await gameIn(folder, { exclude: ['tools'] })).program, 'game')
+  fs.writeFileSync(join(folder, 'nestri-game.json'), '{"program": "game", "arguments": ["--settings=.env.game"]}')
+  await assert.rejects(gameIn(folder), /\.env\.game is left out as secret/)
+  await gameIn(folder, { include: ['.env.game'] })
 })
 
 test('a folder with its own C library is not searched', () => {

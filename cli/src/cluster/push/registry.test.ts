@@ -11,11 +11,12 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
+import { writeFiles } from '@nestri/collections/pc-files'
 import { findCredentials } from './credentials.ts'
 import { parseReference } from './reference.ts'
 import { Registry } from './registry.ts'
 
-const BLOB = { digest: 'sha256:00', size: 4, read: () => Readable.from([Buffer.from('game')]) }
+const BLOB = { name: 'game', digest: 'sha256:00', size: 4, read: () => Readable.from([Buffer.from('game')]) }
 const LOGIN = { username: 'ci', password: 'pass:word' }
 
 async function serve(t: TestContext, listener: RequestListener): Promise<string> {
@@ -25,12 +26,18 @@ async function serve(t: TestContext, listener: RequestListener): Promise<string>
   return `127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
+/** Without its source. */
+async function loginFor(image: string, env: Record<string, string>): Promise<object | undefined> {
+  const { source, ...credentials } = (await findCredentials(parseReference(image), env)) ?? {}
+  return source === undefined ? undefined : credentials
+}
+
 function registryAt(host: string): Registry {
   const { signal } = new AbortController()
   const reference = parseReference(`${host}/studio/racer`)
   return new Registry({
     reference,
-    credentials: async () => LOGIN,
+    credentials: async () => ({ ...LOGIN, source: '' }),
     allowsPlainHttp: false,
     env: {},
     onRetry: () => {},
@@ -70,12 +77,42 @@ test("credentials come from the registry's helper, else from the store, else fro
   const auths = { 'https://plain.test/v2/': { auth: Buffer.from('ci:pass:word').toString('base64') } }
   const config = { auths, credsStore: 'store', credHelpers: { 'own.test': 'own', 'broken.test': 'missing' } }
   fs.writeFileSync(join(folder.path, 'config.json'), JSON.stringify(config))
-  const env = { DOCKER_CONFIG: folder.path, PATH: `${folder.path}:/usr/bin:/bin` }
-  assert.deepEqual(await findCredentials('own.test', env), { refreshToken: 'refresh' })
-  assert.deepEqual(await findCredentials('docker.io', env), { username: 'hub', password: 'secret' })
-  assert.deepEqual(await findCredentials('plain.test', env), LOGIN)
-  assert.equal(await findCredentials('plain.test:5000', env), undefined)
-  await assert.rejects(findCredentials('broken.test', env), /docker-credential-missing, which cannot be run/)
+  const env = {
+    HOME: folder.path,
+    XDG_RUNTIME_DIR: folder.path,
+    DOCKER_CONFIG: folder.path,
+    PATH: `${folder.path}:/usr/bin:/bin`,
+  }
+  assert.deepEqual(await loginFor('own.test/studio/racer', env), { refreshToken: 'refresh' })
+  assert.deepEqual(await loginFor('docker.io/studio/racer', env), { username: 'hub', password: 'secret' })
+  assert.deepEqual(await loginFor('plain.test/studio/racer', env), LOGIN)
+  assert.equal(await loginFor('plain.test:5000/studio/racer', env), undefined)
+  await assert.rejects(loginFor('broken.test/studio/racer', env), /docker-credential-missing, which cannot be run/)
+})
+
+test("Podman's logins count after Docker's, each for its own part of a registry", async () => {
+  using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'nestri-podman-'))
+  const { path } = folder
+  const config = (users: Record<string, string>): string =>
+    JSON.stringify({
+      auths: Object.fromEntries(Object.entries(users).map(([key, user]) => [key, { auth: btoa(`${user}:x`) }])),
+    })
+  writeFiles(path, {
+    '.docker/config.json': config({ 'a.test': 'docker', 'https://index.docker.io/v1/': 'hub' }),
+    'named.json': config({ 'a.test': 'named', 'b.test/studio': 'named', 'c.test/stu': 'named' }),
+    'run/containers/auth.json': config({ 'c.test': 'whole', 'c.test/studio/racer': 'part', 'c.test/other': 'other' }),
+    '.config/containers/auth.json': config({ 'd.test': 'kept' }),
+  })
+  const env = {
+    HOME: path,
+    REGISTRY_AUTH_FILE: `${path}/named.json`,
+    XDG_RUNTIME_DIR: `${path}/run`,
+    DOCKER_AUTH_CONFIG: config({ 'e.test': 'variable' }),
+  }
+  const users = { 'a.test': 'docker', 'docker.io': 'hub', 'b.test': 'named', 'c.test': 'part', 'd.test': 'kept' }
+  for (const [host, username] of Object.entries({ ...users, 'e.test': 'variable' }))
+    assert.deepEqual(await loginFor(`${host}/studio/racer`, env), { username, password: 'x' })
+  assert.equal(await loginFor('b.test/other/racer', env), undefined)
 })
 
 test('an expired token is renewed, a cut upload is repeated, and another host gets no credentials', async (t) => {
