@@ -6,7 +6,7 @@ import './styles/game.css'
 import './styles/messages.css'
 import './styles/pad.css'
 import './styles/players.css'
-import { type Link, readLink } from '@nestri/protocol'
+import { fragmentValue, type Link, readLink } from '@nestri/protocol'
 import { NO_ROOM, publishDiagnostics } from './room/diagnostics.ts'
 import { openRoomList } from './rooms/room-list.ts'
 import { RoomPage } from './room/room-page.ts'
@@ -26,8 +26,11 @@ const link = readLink(url)
 addEventListener('hashchange', () => location.reload())
 
 async function openFrontPage(): Promise<void> {
-  const answer = url.searchParams.has('rooms') ? undefined : await fetch('portal/me').catch(() => undefined)
-  if (answer?.status !== 200 && answer?.status !== 503) return openRoomList(root)
+  // A tester's page says by itself that the server is away.
+  if (fragmentValue(url.hash, 'test') === undefined) {
+    const answer = url.searchParams.has('rooms') ? undefined : await fetch('portal/me').catch(() => undefined)
+    if (answer?.status !== 200 && answer?.status !== 503) return openRoomList(root)
+  }
   const { openLibrary } = await import('./library/app.tsx')
   openLibrary(root)
 }

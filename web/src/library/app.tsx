@@ -5,6 +5,7 @@ import '../styles/library.css'
 import '../styles/library-panels.css'
 import '../styles/library-games.css'
 import '../styles/library-browse.css'
+import '../styles/library-testers.css'
 import '../styles/library-tv.css'
 import type { GameView, LibraryState } from '@nestri/protocol/library'
 import { render, type VNode } from 'preact'
@@ -28,10 +29,11 @@ import { AcceptInvite, ConfirmCode, Refused, SignIn, Waiting, WhoPlays } from '.
 import { OwnSession } from './session/own-session.tsx'
 import { PartyVisit } from './session/party-visit.tsx'
 import { PhoneVisit, ScannedCode } from './session/phone.tsx'
-import { TestVisit } from './session/test-visit.tsx'
 import { FriendVisit, GuestVisit } from './session/visit.tsx'
+import { TestVisit } from './tester/test-visit.tsx'
 
 export function openLibrary(root: HTMLElement): void {
+  const test = fragment('test')
   const show = (): void => {
     joinIfAccepted()
     followScreen()
@@ -41,7 +43,7 @@ export function openLibrary(root: HTMLElement): void {
         : null
     render(
       <>
-        {screen()}
+        {test === undefined ? screen() : <TestVisit secret={test} />}
         {store.typedField && <ScreenKeyboard field={store.typedField} />}
         <p class="notice" role="status">
           {store.notice || away}
@@ -52,10 +54,15 @@ export function openLibrary(root: HTMLElement): void {
   }
   // An effect may change the store in the middle of a render.
   onUpdate(() => queueMicrotask(show))
-  document.addEventListener('visibilitychange', followVisibility)
-  offerInstall()
   watchRefreshRate()
   probeDecoders()
+  if (test !== undefined) {
+    // A tester has no account to connect with, and no library to go back to.
+    startNavigation(() => undefined)
+    return show()
+  }
+  document.addEventListener('visibilitychange', followVisibility)
+  offerInstall()
   startNavigation(() =>
     pageHistory.address.search === '' ? document.querySelector<HTMLElement>('.masthead a')?.focus() : go('./'),
   )
@@ -87,8 +94,7 @@ function screen(): VNode | null {
 
 /** The screen of a link that needs no account. */
 function visitScreen(): VNode | undefined {
-  const [guest, test, party] = [fragment('guest'), fragment('test'), fragment('party')]
-  if (test !== undefined) return <TestVisit key={test} secret={test} />
+  const [guest, party] = [fragment('guest'), fragment('party')]
   if (party !== undefined) return <PartyVisit key={party} link={party} />
   if (guest === undefined) return undefined
   if (query('scan') !== null) return <ScannedCode code={guest} />

@@ -274,6 +274,7 @@ export class RoomPage {
     // A hidden tab presents nothing, but its decoder tells that the stream lives. One that is held still is not seen either.
     if (!this.#player.paused) this.#freezes.decoded(sample.framesDecoded ?? 0, sample.atMs)
     this.view.overlay.update(this.#stats.history)
+    this.visit?.onSample?.(sample)
   }
 
   #tick(): void {
@@ -295,6 +296,7 @@ export class RoomPage {
     this.#shown = screenOf({
       ...(this.#isGamepad && { gamepad }),
       isInLibrary: this.visit !== undefined,
+      isTester: this.visit?.isTester === true,
       room: this.room,
       connection: this.#signal.connection,
       roomState: this.#roomState,

@@ -19,7 +19,7 @@ import { KeyHint } from './ui/key-hint.ts'
 import { playersText } from './ui/players.ts'
 import type { FrameState, RoomFrame } from './ui/room-frame.ts'
 import { ScreenView } from './ui/screen-view.ts'
-import type { Screen, ScreenAction } from './ui/screens.ts'
+import type { Screen, ScreenAction, ScreenKind } from './ui/screens.ts'
 import { Toast } from './ui/toast.ts'
 import { TopBar, type TopBarState } from './ui/top-bar.ts'
 import type { OpenMenu, Question, Visit } from './visit.ts'
@@ -31,6 +31,8 @@ const HOME_NOTE_MS = 60_000
 const HOME_LOW =
   'The disk for saved games is almost full, so saving may fail. Tell the host. The game ends if the disk fills further.'
 const WAITS = "You wait for a free player: others' gamepads are all players of this game."
+/** The room may be live, but not on this page. */
+const WITHOUT_STREAM: readonly ScreenKind[] = ['joining', 'waiting', 'no-path', 'undecodable', 'unsupported']
 const SHOWN_MESSAGES = '.ask:not([hidden]), .notes > :not(:empty)'
 
 export interface RoomViewOptions {
@@ -81,8 +83,8 @@ export class RoomView {
     this.#options = options
     const { visit, onAction, onMenu } = options
     this.#screen = new ScreenView(onAction)
-    this.#screen.leaveLabel = visit && 'Library'
-    this.#top = new TopBar(visit !== undefined, onMenu)
+    this.#screen.leaveLabel = visit && (visit.isTester === true ? 'End the game' : 'Library')
+    this.#top = new TopBar(visit, onMenu)
     this.#mount(root)
   }
 
@@ -103,6 +105,7 @@ export class RoomView {
 
   /** Warns each time that the home gets low on space. */
   setHomeLow(isLow: boolean): void {
+    if (this.#options.visit?.isTester === true) return
     if (isLow !== this.#isHomeLow) this.#homeNote.show(isLow ? HOME_LOW : '', HOME_NOTE_MS)
     this.#isHomeLow = isLow
   }
@@ -134,9 +137,9 @@ export class RoomView {
     const released = screen.kind === 'playing' ? control.released : undefined
     const isPlaying = state.plays && screen.cover === 'none'
     this.#screen.show(screen)
-    this.#showPlayers(state)
+    this.#showPlayers({ ...state, live: state.live && !WITHOUT_STREAM.includes(screen.kind) })
     this.#keys.show(this.controls, isPlaying && released === undefined && visit?.mode !== 'screen')
-    if (isPlaying) this.#showResume()
+    if (isPlaying && visit?.isTester !== true) this.#showResume()
     this.#showQuestion([this.question, this.#answerHint()])
     this.#released.hidden = released === undefined
     this.#escape.hidden = released !== 'free' || control.mouseMode !== 'captured'

@@ -2,6 +2,7 @@
 // What the library tells a room page that it shows inside its own document.
 
 import type { InputEvent } from '@nestri/protocol'
+import type { ViewerSample } from './stats/stats.ts'
 
 export interface Visit {
   /** In place of the room's name. */
@@ -12,6 +13,8 @@ export interface Visit {
   system?: string | undefined
   /** Of the game. */
   description?: string | undefined
+  /** A tester has no library and keeps no saves, and `onLeave` ends their game. */
+  isTester?: boolean
   /** Closes the page. */
   signal: AbortSignal
   /** The first frame is shown or, in the mode `gamepad`, input can be sent. */
@@ -19,6 +22,8 @@ export interface Visit {
   /** The page begins to say that this browser cannot decode the room's video. */
   onUndecodable?: () => void
   onInput?: (event: InputEvent) => void
+  /** Once a second, while there is a video track. */
+  onSample?: (sample: ViewerSample) => void
   onLeave: () => void
   /** The relay accepts neither the pass nor the resume token. */
   onPassRefused: () => void

@@ -25,6 +25,12 @@ export function videoChoice(): VideoChoice {
   }
 }
 
+/** What Play asks for. Bitrate and pin go to the relay instead, so that they can change during the session. */
+export function videoRequest(): { heightPixels?: number; framerate?: number } {
+  const { heightPixels, framerate } = videoChoice()
+  return { ...(heightPixels > 0 && { heightPixels }), ...(framerate > 0 && { framerate }) }
+}
+
 /** Stores the choice for every person of this device. */
 export function rememberVideoChoice(choice: VideoChoice): void {
   for (const [key, value] of Object.entries(choice)) remember(PREFIX + key, String(value))

@@ -32,7 +32,7 @@ export function ofEdit(library: Library, before: PersonView, after: Rights): str
   const isShorter = isTighter({ ...library.limits, ...before.limits }, { ...library.limits, ...after.limits })
   return [
     isDemoted &&
-      `${name} is no longer a host. Their unused invites and their links for testers end, with the testers' sessions. Devices that they admitted for other hosts are signed out.`,
+      `${name} is no longer a host. Their unused invites and their tokens and links for testers end, with the testers' sessions. Devices that they admitted for other hosts are signed out.`,
     title !== undefined &&
       (isDemoted || losesGroup) &&
       `${name} is playing ${title}. That ends at once if the game is no longer open to them.`,

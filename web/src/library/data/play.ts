@@ -2,7 +2,7 @@
 // The ways into a game: Play, as a gamepad, and by asking a friend.
 
 import type { CommandBody, GameView, SessionView } from '@nestri/protocol/library'
-import { videoChoice } from '../../shared/video-choice.ts'
+import { videoRequest } from '../../shared/video-choice.ts'
 import { deviceTraits } from './device.ts'
 import { act } from './portal.ts'
 import { playerScreen } from './screen.ts'
@@ -58,10 +58,7 @@ export function joinIfAccepted(): void {
 }
 
 function start(game: string, how: How, then?: () => void): void {
-  // Bitrate and pin go to the relay instead, so that they can change during the session.
-  const { heightPixels, framerate } = videoChoice()
-  const video = { ...(heightPixels > 0 && { heightPixels }), ...(framerate > 0 && { framerate }) }
-  const screen = playerScreen()
+  const [video, screen] = [videoRequest(), playerScreen()]
   void deviceTraits().then((traits) => act('play', { game, ...how, ...traits, video, ...(screen && { screen }) }, then))
 }
 

@@ -59,7 +59,7 @@ export function explain(error: unknown): string {
 
 /** Whether the same command may succeed in a moment. */
 export function isPassing(error: unknown): boolean {
-  return /^ERR_(PORTAL_AWAY|PORTAL_STORAGE|RELAY_FULL)$/.test((error as Refusal).code)
+  return /^ERR_(PORTAL_AWAY|PORTAL_BUSY|PORTAL_STORAGE|RELAY_FULL)$/.test((error as Refusal).code)
 }
 
 let source: EventSource | undefined

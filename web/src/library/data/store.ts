@@ -15,7 +15,7 @@ export interface Store extends Partial<Omit<PortalEvents, 'clock' | 'signed-out'
   /** A refusal or confirmation, for a few seconds. */
   notice: string
   /** The field that the on-screen keyboard types into. */
-  typedField?: HTMLInputElement | undefined
+  typedField?: HTMLInputElement | HTMLTextAreaElement | undefined
 }
 
 const NOTICE_MS = 8_000

@@ -19,7 +19,7 @@ import { Maintenance } from './maintenance.tsx'
 import { Log } from './log.tsx'
 import { People } from './people.tsx'
 import { Sandboxes } from './sandbox.tsx'
-import { Testers } from './testers.tsx'
+import { Testers } from './testers/testers.tsx'
 
 const TABS = {
   '': 'Now',
@@ -40,7 +40,7 @@ export function HostPage({ tab }: { tab: string }): VNode {
   const content = (view: HostView): VNode =>
     new Map([
       ['people', <People people={people} />],
-      ['testers', <Testers links={view.testLinks ?? []} />],
+      ['testers', <Testers host={view} />],
       ['games', <FoundGames games={found} host={view} />],
       ['homes', <Homes people={people} />],
       ['sandbox', <Sandboxes games={sandboxes} changed={view.changedFiles ?? []} />],
@@ -141,9 +141,11 @@ function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
           title={name}
           text={[
             title,
-            `${stepText(progress)} since ${time(sinceUnixMs)}`,
+            `${progress.isAbsent ? 'Running' : stepText(progress)} since ${time(sinceUnixMs)}`,
             progress.isPaused === true && 'paused now',
-            endsUnixMs !== undefined && `until ${time(endsUnixMs)}`,
+            progress.isAbsent
+              ? 'no video reaches this tester, so their minutes do not count'
+              : endsUnixMs !== undefined && `until ${time(endsUnixMs)}`,
             hint === undefined && progress.detail,
             graphics && graphicsText(graphics),
           ]}

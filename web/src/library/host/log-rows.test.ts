@@ -77,3 +77,8 @@ test('whoever has gone keeps their name, and a reused handle does not rename ear
   })
   assert.equal(earlier?.who, 'Another Ada')
 })
+
+test("the end of a tester's session names how it ended, and the build", () => {
+  const entry = { action: 'session-end', minutes: 1, result: 'failed', end: 'crashed', build: '42' } as const
+  assert.equal(rows(entry)[0]?.result, 'The game crashed. 1 min played. Build 42.')
+})

@@ -4,6 +4,7 @@
 import { type ErrorCode, ERRORS } from '@nestri/protocol'
 import type { AuditAction, EndReason, GameView, HostView, Named } from '@nestri/protocol/library'
 import { sentence } from '../../shared/text.ts'
+import { HOST_END_TEXTS } from './testers/result-groups.ts'
 import { type Names, WORDINGS } from './log-sentences.ts'
 
 type Entry = HostView['audit'][number]
@@ -51,6 +52,7 @@ export function logRows(
 
 /** Other handles are made from a name, so they are the best that is left of one. */
 function unknownPerson(handle: string): string {
+  if (handle.startsWith('token:')) return `the token ${handle.slice('token:'.length)}`
   if (/^tester-[a-f\d]{16}$/.test(handle)) return 'a tester'
   return /^id-[a-f\d]{20}$/.test(handle) ? 'a person of the provider' : handle
 }
@@ -66,8 +68,10 @@ function whatOf({ action, target, result }: Entry, names: Names): string {
   return done?.(target, names) ?? `Asked to ${attempt}`
 }
 
-function resultOf({ result, problem, minutes }: Entry): string {
+function resultOf({ result, problem, minutes, end, build }: Entry): string {
   if (result === 'ok') return 'Done.'
+  if (end !== undefined && Object.hasOwn(HOST_END_TEXTS, end))
+    return `${HOST_END_TEXTS[end]} ${minutes ?? 0} min played.${build ? ` Build ${build}.` : ''}`
   if (Object.hasOwn(ENDINGS, result)) return `${ENDINGS[result as EndReason]} ${minutes ?? 0} min played.`
   const told = problem ?? (Object.hasOwn(ERRORS, result) ? ERRORS[result as ErrorCode].message : undefined)
   const hasGaps = problem === undefined && told?.includes('{') === true

@@ -80,6 +80,12 @@ export const WORDINGS: Readonly<Record<AuditAction, Wording>> = {
   'play-test': ['start a game as a tester'],
   'test-pass': ['join their game as a tester'],
   'end-test': ['end their game as a tester'],
+  'rate-test': ['send feedback as a tester', () => 'Sent feedback as a tester'],
+  'list-test-links': ['list the links for testers'],
+  'list-results': ["read the testers' results"],
+  'result-file': ["download a tester's file", (name) => `Downloaded the tester's file ${name}`],
+  'add-test-token': ['make a token for playtests', (name) => `Made the token ${name} for playtests`],
+  'revoke-test-token': ['revoke a token for playtests', (name) => `Revoked the token ${name} for playtests`],
 
   'list-saves': ['list their saved games'],
   'read-saves': ['open their saved games'],

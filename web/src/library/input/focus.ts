@@ -3,7 +3,7 @@
 
 import { type Direction, nearest } from './nearest.ts'
 
-const CONTROLS = 'a[href], button:enabled, input, summary'
+const CONTROLS = 'a[href], button:enabled, input, textarea, summary'
 /** Of the screen's height. */
 const PAGE_SHARE = 0.6
 

@@ -49,7 +49,7 @@ export function isNavigatingByArrows(): boolean {
 export function startNavigation(onLeave: () => void): void {
   let backKeyMs = -Infinity
   const onKey = (event: KeyboardEvent): void => {
-    const isInField = event.target instanceof HTMLInputElement
+    const isInField = isField(event.target)
     const action = actionOf(event, { userAgent: navigator.userAgent, isInField })
     if (action === undefined || event.altKey || event.metaKey || event.shiftKey) return
     // Only Back comes before the game, which stops the keys that it takes.
@@ -110,21 +110,25 @@ function isForNavigation(action: KeyAction, { target, repeat }: KeyboardEvent): 
   if (!(target instanceof Element) || scope() === undefined) return false
   if (action === 'ok') return repeat || (isByArrows && isTextField(target))
   if (action === 'pageUp' || action === 'pageDown') return target.matches('.tile')
-  return !(target instanceof HTMLInputElement && movesCaret(target, action))
+  return !(isField(target) && movesCaret(target, action))
 }
 
-/** Left and right move the caret until it is at an end. */
-function movesCaret({ selectionStart, selectionEnd, value }: HTMLInputElement, action: KeyAction): boolean {
-  return (action === 'left' && selectionEnd !== 0) || (action === 'right' && selectionStart !== value.length)
+type Field = HTMLInputElement | HTMLTextAreaElement
+
+function isField(element: unknown): element is Field {
+  return element instanceof HTMLInputElement || element instanceof HTMLTextAreaElement
+}
+
+/** Left and right move the caret until it is at an end. In a text of several lines, so do up and down. */
+function movesCaret({ selectionStart, selectionEnd, value, type }: Field, action: KeyAction): boolean {
+  const isBack = action === 'left' || (action === 'up' && type === 'textarea')
+  const isForward = action === 'right' || (action === 'down' && type === 'textarea')
+  return (isBack && selectionEnd !== 0) || (isForward && selectionStart !== value.length)
 }
 
 /** A field with `data-has-keys` has buttons for its characters beside it. */
-function isTextField(element: unknown): element is HTMLInputElement {
-  return (
-    element instanceof HTMLInputElement &&
-    element.matches('.library *, .panel *') &&
-    !element.matches('[readonly], [data-has-keys]')
-  )
+function isTextField(element: unknown): element is Field {
+  return isField(element) && element.matches('.library *, .panel *') && !element.matches('[readonly], [data-has-keys]')
 }
 
 /** What can be navigated. Undefined while a game has the input. */

@@ -93,7 +93,8 @@ export function GameMenu({ title, page, menu, extras }: GameMenuProps): VNode {
   useRendersWith(page)
   const hasStates = page !== undefined && page.emulator.hasControls && page.seats.offer.hasKeys
   usePause(hasStates && (pane === 'states' || playsAlone(page)) ? page.emulator : undefined)
-  const isOffered = (name: MenuPane): boolean => name === 'quit' || (name === 'states' ? hasStates : page !== undefined)
+  const isOffered = (name: MenuPane): boolean =>
+    name === 'quit' || (name === 'states' ? hasStates && !page.visit?.isTester : page !== undefined)
   const back = menu.at === 'first' ? () => setChosen(undefined) : menu.close
   return (
     <>

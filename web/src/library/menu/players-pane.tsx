@@ -64,7 +64,7 @@ export function PlayersPane({ page, extras, onDone }: PlayersProps): VNode {
       {ask !== undefined && (
         <Button onClick={thenResume(() => page.start(ask.seat))}>{ask.free ? 'Take the seat' : askText}</Button>
       )}
-      {mine !== undefined && visit?.mode === undefined && (
+      {mine !== undefined && visit?.mode === undefined && !visit?.isTester && (
         <Button onClick={thenResume(() => seats.release(mine))}>Just watch</Button>
       )}
     </>

@@ -27,7 +27,11 @@ export function SettingsPane({ page, onDone, children }: PaneProps): VNode {
     act()
   }
   const screenshot = async (): Promise<void> =>
-    notify((await settings.saveScreenshot()) ? 'The screenshot is saved.' : 'There is no video to capture yet.')
+    notify(
+      (await settings.saveScreenshot())
+        ? `The screenshot is ${visit?.isTester ? 'downloaded' : 'saved'}.`
+        : 'There is no video to capture yet.',
+    )
   return (
     <>
       {control.fullscreen !== undefined && (
@@ -51,7 +55,7 @@ export function SettingsPane({ page, onDone, children }: PaneProps): VNode {
                 onChange={(quality) => (settings.quality = quality)}
               />
             )}
-            <Button onClick={() => void screenshot()}>Save a screenshot</Button>
+            <Button onClick={() => void screenshot()}>{visit?.isTester ? 'Take' : 'Save'} a screenshot</Button>
           </div>
           <Sharing page={page} />
         </>

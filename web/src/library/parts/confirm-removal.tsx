@@ -51,8 +51,8 @@ export function ConfirmRemoval({ text, name, read, onConfirm, children, ...butto
   )
 }
 
-function Revoked({ devices, invites, guestLinks, testLinks = 0 }: Removal): VNode | null {
-  if (devices.length + invites.length + guestLinks + testLinks === 0) return null
+function Revoked({ devices, invites, guestLinks, testLinks = 0, testTokens = 0 }: Removal): VNode | null {
+  if (devices.length + invites.length + guestLinks + testLinks + testTokens === 0) return null
   return (
     <div class="callout revoked">
       <strong>These stop working too:</strong>
@@ -70,6 +70,7 @@ function Revoked({ devices, invites, guestLinks, testLinks = 0 }: Removal): VNod
         ))}
         {guestLinks > 0 && <li>{counted(guestLinks, 'guest link')}</li>}
         {testLinks > 0 && <li>{counted(testLinks, 'link')} for testers</li>}
+        {testTokens > 0 && <li>{counted(testTokens, 'token')} for playtests</li>}
       </ul>
     </div>
   )

@@ -144,6 +144,24 @@ export function Field({
   )
 }
 
+/** A `Field` of several lines. */
+export function TextArea({ label, value, onChange, maxLength }: Input<string> & { maxLength: number }): VNode {
+  const field = { id: useId(), problem: textProblem(value, false, maxLength) }
+  const ref = useRef<HTMLTextAreaElement>(null)
+  useLayoutEffect(() => ref.current?.setCustomValidity(field.problem), [field.problem])
+  return (
+    <Labelled {...field} label={label}>
+      <textarea
+        ref={ref}
+        id={field.id}
+        rows={3}
+        value={value}
+        onInput={(event) => onChange(event.currentTarget.value)}
+      />
+    </Labelled>
+  )
+}
+
 export function Search({ label, value, onChange }: Input<string>): VNode {
   return (
     <input

@@ -29,7 +29,9 @@ export function useAnswer<T>(ask: () => Promise<T>, key: unknown): { value?: T; 
       ask().then(
         (value) => isWanted && setAnswer({ key, value }),
         (error: unknown) =>
-          isPassing(error) ? setTimeout(run, RETRY_MS) : isWanted && setAnswer({ key, problem: explain(error) }),
+          isPassing(error)
+            ? setTimeout(run, RETRY_MS * (0.5 + Math.random()))
+            : isWanted && setAnswer({ key, problem: explain(error) }),
       )
     }
     run()

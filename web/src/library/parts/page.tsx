@@ -38,6 +38,8 @@ function Frame({ title, art, children }: PageProps): VNode {
 }
 
 function placeFocus(title: string, preventScroll = false): void {
+  // In a frame, this would take the keyboard from the page around it.
+  if (parent !== window && !document.hasFocus()) return
   const last = document.getElementById(focused.get(title) ?? '-')
   const first =
     document.querySelector<HTMLElement>('.library [data-first]') ?? document.querySelector<HTMLElement>('.library main')

@@ -16,7 +16,7 @@ function close(): void {
 }
 
 /** Each key changes `field` at once, as typing would. */
-export function ScreenKeyboard({ field }: { field: HTMLInputElement }): VNode {
+export function ScreenKeyboard({ field }: { field: HTMLInputElement | HTMLTextAreaElement }): VNode {
   const [text, setText] = useState(field.value)
   const [keys, setKeys] = useState(LETTERS)
   useLayoutEffect(() => {

@@ -12,9 +12,10 @@ interface StartingProps {
   session: SessionView
   nowMs: number
   onCancel: () => void
+  cancelText?: string
 }
 
-export function Starting({ session, nowMs, onCancel }: StartingProps): VNode {
+export function Starting({ session, nowMs, onCancel, cancelText = 'Cancel' }: StartingProps): VNode {
   const { step, title, game } = session
   return (
     <Gate title={title} art={findGame(game)}>
@@ -28,7 +29,7 @@ export function Starting({ session, nowMs, onCancel }: StartingProps): VNode {
         <p>{waitText(session, nowMs)}</p>
       </div>
       {step === 'queue' && <p>Keep this page open. Your game starts by itself.</p>}
-      <Button onClick={onCancel}>{step === 'queue' ? 'Leave the queue' : 'Cancel'}</Button>
+      <Button onClick={onCancel}>{step === 'queue' ? 'Leave the queue' : cancelText}</Button>
     </Gate>
   )
 }

@@ -17,7 +17,7 @@ import { Refused } from '../screens/sign-in.tsx'
 
 const REJOIN_MS = 500
 
-interface StreamProps extends Pick<Visit, 'mode' | 'onVideo' | 'onUndecodable' | 'onInput'> {
+interface StreamProps extends Pick<Visit, 'mode' | 'isTester' | 'onVideo' | 'onUndecodable' | 'onInput' | 'onSample'> {
   /** The first one waits beside the game, and the menu has them all. */
   questions: readonly Question[]
   /** `close` closes the menu. */
@@ -36,7 +36,10 @@ export function Stream(props: StreamProps): VNode {
   const { getPass, questions, extras, mode, hasDialog = false, isCovered = false, onLeave, onMenu, ...handlers } = props
   const [attempt, setAttempt] = useState(0)
   const [page, setPage] = useState<RoomPage>()
-  const { value: pass, problem } = useAnswer(getPass, `${attempt} ${mode} ${chosenLayout()}`)
+  const { value, problem } = useAnswer(getPass, `${attempt} ${mode} ${chosenLayout()}`)
+  // A tester stays on the room's neutral screen, until there is a new pass or the portal says how the session has ended.
+  const lastPass = useRef(value)
+  const pass = (lastPass.current = value ?? (props.isTester ? lastPass.current : undefined))
   const root = useRef<HTMLDivElement>(null)
   // Also between two passes, so that Back never leaves a game that only reconnects.
   const menu = useMenu(page, { takesBack: !isCovered && problem === undefined, hasDialog })

@@ -105,8 +105,6 @@ interface VisitProps extends Parent {
   mode?: 'gamepad'
   ending: Ending | undefined
   getPass: () => Promise<Pass>
-  isCovered?: boolean
-  onVideo?: () => void
   /** Replaces the way back to the library, for somebody who has none. */
   onLeave?: () => void
 }

@@ -186,8 +186,13 @@ export class Gamepads {
 
 /** Pads of this device, as the browser reads them. Pages without HTTPS are shown none by some browsers. */
 export function rawGamepads(): Gamepad[] {
-  // Older Chromiums return a list that is no array.
-  return 'getGamepads' in navigator ? [...navigator.getGamepads()].filter((gamepad) => gamepad !== null) : []
+  try {
+    // Older Chromiums return a list that is no array.
+    return 'getGamepads' in navigator ? [...navigator.getGamepads()].filter((gamepad) => gamepad !== null) : []
+  } catch {
+    // A frame's permissions policy may refuse it.
+    return []
+  }
 }
 
 function merge(a: GamepadState, b: GamepadState): GamepadState {

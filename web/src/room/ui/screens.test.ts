@@ -33,6 +33,30 @@ function refused(code: string): Screen {
   return screenOf(input({ connection: { kind: 'refused', refusal }, video: 'none' }))
 }
 
+test('a tester gets one neutral screen for everything that may be the end of their session', () => {
+  const waiting = (outlook?: object) => ({ state: 'waiting', reason: '', ...(outlook && { outlook }) })
+  const cases = [
+    { roomState: waiting() },
+    { roomState: waiting({ state: 'failed', cause: 'home-full' }) },
+    { roomState: waiting({ state: 'suspended', cause: 'off-saved' }) },
+    { roomState: { state: 'ended', reason: 'the host closed it' } },
+    { game: { state: 'failed', reason: 'SIGABRT', restartAtMs: undefined } },
+    { connection: { kind: 'finished' } },
+    { connection: { kind: 'waiting', attempt: 9, untilMs: 0 }, video: 'frozen' },
+    { connection: { kind: 'refused', refusal: { code: 'ERR_TOKEN_REMOVED', message: '', hint: '' } } },
+  ] as Partial<ScreenInput>[]
+  for (const changes of cases) {
+    const { title, text, hint, actions } = screenOf(input({ ...changes, isTester: true }))
+    assert.deepEqual([title, text, hint, actions], ['One moment', 'Checking the game.', '', []])
+  }
+})
+
+test("a tester's tab that has lost the game to another one cannot end it", () => {
+  const refusal = { code: 'ERR_SUPERSEDED', message: '', hint: '' }
+  const { actions } = screenOf(input({ connection: { kind: 'refused', refusal }, isTester: true }))
+  assert.deepEqual(actions, [{ action: 'retry', label: 'Use this tab' }])
+})
+
 test('a playing room shows nothing but the game', () => {
   const screen = screenOf(input())
   assert.equal(screen.kind, 'playing')

@@ -41,6 +41,7 @@ export interface ScreenInput {
   /** Whether the browser is Firefox, which decodes H.264 with a plugin. */
   firefox: boolean
   isInLibrary?: boolean
+  isTester?: boolean
   /** Set if the page is only a gamepad. `isOpen` = input can be sent. */
   gamepad?: { isOpen: boolean; hasSeat: boolean }
   nowMs: number
@@ -93,6 +94,24 @@ const SOON_MS = 3_000
 
 /** What the page shows now. */
 export function screenOf(input: ScreenInput): Screen {
+  const usual = roomScreen(input)
+  if (input.isTester !== true) return usual
+  if (mayBeOver(input, usual)) return screen('waiting', { title: 'One moment', text: 'Checking the game.' })
+  // The game goes on in another tab, so this one must not offer to end it.
+  if (usual.code === 'ERR_SUPERSEDED') return { ...usual, actions: usual.actions.slice(0, 1) }
+  return usual.kind === 'reconnecting' && usual.code === '' ? { ...usual, text: '' } : usual
+}
+
+/** Only the portal knows whether a tester's session has ended, and why. Until it answers, the page claims nothing. */
+function mayBeOver({ game, roomState }: ScreenInput, { kind, code, cover }: Screen): boolean {
+  if (kind === 'reconnecting' && code === '') return cover !== 'notice'
+  const hasStopped = game?.state === 'failed' || game?.state === 'ended'
+  return (
+    kind === 'ended' || code.startsWith('ERR_TOKEN') || (code === '' && (hasStopped || roomState?.state === 'waiting'))
+  )
+}
+
+function roomScreen(input: ScreenInput): Screen {
   const { cause } = input.roomState?.outlook ?? {}
   // This stays while the page dials again, so that nobody is promised a restart.
   if (isSwitchOff(cause) && input.connection.kind !== 'refused') {
@@ -286,8 +305,8 @@ function noPathScreen(input: ScreenInput, untilMs: number): Screen {
     tone: 'bad',
     title: 'The game does not get through',
     text: `The server answers, but its stream does not arrive. Next try ${inSeconds(untilMs - input.nowMs)}.`,
-    hint: 'A firewall or VPN probably blocks UDP. Try another network, or tell the host.',
-    details: 'Allow UDP (or TCP) to the media ports of the relay. (ERR_CONNECT_TIMEOUT)',
+    hint: 'A firewall, proxy or VPN blocks it over UDP and over TCP. Try another network, or tell the host.',
+    details: 'Allow UDP or TCP to the media ports of the relay, or set up a TURN server. (ERR_CONNECT_TIMEOUT)',
     code: 'ERR_CONNECT_TIMEOUT',
     actions: [{ action: 'restart', label: 'Try now' }, ROOMS],
   })
@@ -304,7 +323,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'H264 High': 'Use Chrome, Edge or nestri view, or ask the host to choose the baseline profile.',
 }
 
-function undecodableScreen({ firefox, isInLibrary }: ScreenInput, codec: string): Screen {
+function undecodableScreen({ firefox, isInLibrary, isTester }: ScreenInput, codec: string): Screen {
   const lacksPlugin = firefox && /^h\.?264$/i.test(codec)
   const text = lacksPlugin
     ? 'Firefox needs its OpenH264 plugin for it, which is missing or switched off.'
@@ -318,7 +337,7 @@ function undecodableScreen({ firefox, isInLibrary }: ScreenInput, codec: string)
     title: `This browser cannot decode ${codec}`,
     text,
     hint: isInLibrary
-      ? `${help} or ask the session's owner to restart the game for you.`
+      ? `${help} or ${isTester ? 'tell the host' : "ask the session's owner to restart the game for you"}.`
       : (REMEDIES[codec] ?? `${help} or ask the host to choose the codec vp8.`),
     code: 'ERR_CODEC',
     details: `For this browser, set ${setting}. (ERR_CODEC)`,

@@ -3,7 +3,7 @@
 
 import { button, el, setText } from '../../shared/dom.ts'
 import { icon, logo } from '../../shared/icons.ts'
-import type { OpenMenu } from '../visit.ts'
+import type { OpenMenu, Visit } from '../visit.ts'
 import { colourOf, numbersText, playersText, type Roster } from './players.ts'
 
 export interface TopBarState {
@@ -24,10 +24,13 @@ export class TopBar {
   readonly #viewers: HTMLElement = el('span', { class: 'top-viewers' })
   readonly #badge: HTMLElement
 
-  constructor(isInLibrary: boolean, onMenu: OpenMenu) {
-    const home = { href: './', 'aria-label': isInLibrary ? 'Nestri, library' : 'Nestri, all rooms' }
+  constructor(visit: Visit | undefined, onMenu: OpenMenu) {
+    const home = { href: './', 'aria-label': visit ? 'Nestri, library' : 'Nestri, all rooms' }
     const attributes = { 'aria-haspopup': 'dialog' }
-    this.#brand = el('a', { class: 'brand', attributes: home }, logo(), el('span', { text: 'Nestri' }))
+    const name = [logo(), el('span', { text: 'Nestri' })]
+    this.#brand = visit?.isTester
+      ? el('span', { class: 'brand' }, ...name)
+      : el('a', { class: 'brand', attributes: home }, ...name)
     this.#badge = button('', () => onMenu('players'), { class: 'button small player-badge', attributes })
     const menu = button('Menu', () => onMenu(), { class: 'button small', icon: icon('menu'), attributes })
     this.element = el(

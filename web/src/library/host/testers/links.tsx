@@ -1,28 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // Links for testers: making and revoking them, and what their visitors did with each build.
 
-import { matcher, TEST_LIMITS } from '@nestri/protocol/library'
-import type { BuildView, TestLinkView } from '@nestri/protocol/library'
+import { matcher, MAX_LINK_NAME_CHARS, TEST_LIMITS } from '@nestri/protocol/library'
+import type { BuildView, CommandResult, TestLinkView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { act } from '../data/portal.ts'
-import { linkTo, store } from '../data/store.ts'
-import { Button, Form, Search, Stepper } from '../parts/controls.tsx'
-import { Confirm, Dialog, LinkDialog } from '../parts/dialog.tsx'
-import { Row, Section } from '../parts/page.tsx'
-import { Picker } from '../parts/picker.tsx'
+import { act } from '../../data/portal.ts'
+import { linkTo, store } from '../../data/store.ts'
+import { Button, Field, Form, Search, Stepper } from '../../parts/controls.tsx'
+import { Confirm, Dialog, LinkDialog } from '../../parts/dialog.tsx'
+import { Row, Section } from '../../parts/page.tsx'
+import { Picker } from '../../parts/picker.tsx'
 
 const DAY_MINUTES = 24 * 60
 /** A larger library gets a search field. */
 const MAX_CHOICES = 30
 const FIELDS = [
-  { name: 'visitors', label: 'Visitors', step: 10, unit: 1 },
-  { name: 'minutes', label: 'Minutes for each visitor', step: 15, unit: 1 },
-  { name: 'sessions', label: 'Sessions at once', step: 1, unit: 1 },
-  { name: 'validMinutes', label: 'Days until it expires', step: 1, unit: DAY_MINUTES },
+  { key: 'visitors', label: 'Visitors', step: 10, unit: 1 },
+  { key: 'minutes', label: 'Minutes for each visitor', step: 15, unit: 1 },
+  { key: 'sessions', label: 'Sessions at once', step: 1, unit: 1 },
+  { key: 'validMinutes', label: 'Days until it expires', step: 1, unit: DAY_MINUTES },
 ] as const
 
-export function Testers({ links }: { links: readonly TestLinkView[] }): VNode {
+type Made = CommandResult<'add-test-link'>
+
+export function Links({ links }: { links: readonly TestLinkView[] }): VNode {
   const [isOpen, setOpen] = useState(false)
   return (
     <Section title="Links for testers" tools={<Button onClick={() => setOpen(true)}>New link</Button>}>
@@ -43,24 +45,27 @@ export function Testers({ links }: { links: readonly TestLinkView[] }): VNode {
 }
 
 function LinkRow({ link }: { link: TestLinkView }): VNode {
-  const { id, title, state, expiresUnixMs, limits, visitors, problem } = link
+  const { id, name, title, state, expiresUnixMs, limits, sessionsAtOnce, visitors, problem } = link
+  const which = name ? `${name} for ${title}` : `for ${title}`
   const date = new Date(expiresUnixMs).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' })
   return (
     <Row
-      title={title}
+      title={name ? `${title}: ${name}` : title}
       text={[
         { open: `Open until ${date}`, expired: 'Expired', revoked: 'Revoked' }[state],
         `${visitors} of ${limits.visitors} visitors`,
         `${limits.minutes} min each`,
-        `${limits.sessions} at once`,
+        sessionsAtOnce < limits.sessions
+          ? `${sessionsAtOnce} at once (the library's limit; the link allows ${limits.sessions})`
+          : `${limits.sessions} at once`,
       ]}
       note={problem && `Testers cannot play now: ${problem}.`}
     >
       {state === 'open' && (
         <Confirm
           text="Revoke"
-          label={`Revoke the link for ${title}`}
-          question={`Revoke the link for ${title}?`}
+          label={`Revoke the link ${which}`}
+          question={`Revoke the link ${which}?`}
           onConfirm={() => act('revoke-test-link', { id })}
         >
           Its sessions end now, and nobody can use it again.
@@ -107,21 +112,18 @@ function NewLink({ onClose }: { onClose: () => void }): VNode {
     sessions: TEST_LIMITS.sessions.usual,
     validMinutes: TEST_LIMITS.validMinutes.usual / DAY_MINUTES,
   })
-  const [secret, setSecret] = useState('')
+  const [name, setName] = useState('')
+  const [made, setMade] = useState<Made>()
   const matches = matcher(search)
   const choices = games.filter(({ title }) => matches(title)).slice(0, MAX_CHOICES)
   const game = choices.find(({ id }) => id === chosen) ?? choices[0]
   const submit = (): void => {
     const values = { ...limits }
-    for (const { name, unit } of FIELDS) values[name] = limits[name] * unit || TEST_LIMITS[name].usual
-    act('add-test-link', { game: game?.id ?? '', ...values }, (made) => setSecret(made.secret))
+    for (const { key, unit } of FIELDS) values[key] = limits[key] * unit || TEST_LIMITS[key].usual
+    act('add-test-link', { game: game?.id ?? '', ...values, ...(name.trim() !== '' && { name }) }, setMade)
   }
-  if (secret !== '')
-    return (
-      <LinkDialog title={`Link for ${game?.title}`} link={linkTo('test', secret)} onClose={onClose}>
-        Everybody who has it can play, within its limits. It is shown only now.
-      </LinkDialog>
-    )
+  if (made !== undefined)
+    return <MadeLink made={made} isNamed={name.trim() !== ''} title={game?.title} onClose={onClose} />
   const options = choices.map(({ id, title }) => ({ value: id, title }))
   return (
     <Dialog title="New link for testers" onClose={onClose}>
@@ -132,15 +134,22 @@ function NewLink({ onClose }: { onClose: () => void }): VNode {
         <Picker label="Game" options={options} value={game.id} onChange={setChosen} />
       )}
       <Form onSubmit={submit}>
-        {FIELDS.map(({ name, label, step, unit }) => (
+        <Field
+          label="Name"
+          placeholder="Such as: alpha"
+          maxLength={MAX_LINK_NAME_CHARS}
+          value={name}
+          onChange={setName}
+        />
+        {FIELDS.map(({ key, label, step, unit }) => (
           <Stepper
-            key={name}
+            key={key}
             label={label}
             step={step}
-            max={TEST_LIMITS[name].max / unit}
-            zero={String(TEST_LIMITS[name].usual / unit)}
-            value={limits[name]}
-            onChange={(value) => setLimits({ ...limits, [name]: value })}
+            max={TEST_LIMITS[key].max / unit}
+            zero={String(TEST_LIMITS[key].usual / unit)}
+            value={limits[key]}
+            onChange={(value) => setLimits({ ...limits, [key]: value })}
           />
         ))}
         <div class="actions">
@@ -149,5 +158,25 @@ function NewLink({ onClose }: { onClose: () => void }): VNode {
         </div>
       </Form>
     </Dialog>
+  )
+}
+
+function MadeLink({
+  made,
+  isNamed,
+  title,
+  onClose,
+}: {
+  made: Made
+  isNamed: boolean
+  title: string | undefined
+  onClose: () => void
+}): VNode {
+  return (
+    <LinkDialog title={`Link for ${title}`} link={linkTo('test', made.secret)} onClose={onClose}>
+      {made.isNew
+        ? `Everybody who has it can play, within its limits. ${isNamed ? 'The same name shows it again.' : 'It is shown only now.'}`
+        : 'This game already has an open link of that name. This is that link, and its limits have not changed.'}
+    </LinkDialog>
   )
 }
