@@ -33,6 +33,7 @@ const LEFT_OUT = [
   'view-tokens',
   'trusted-relays',
   'library/scratch',
+  'library/result-files',
   'sandbox/cache',
   'sandbox/wine',
 ]

@@ -17,6 +17,7 @@ import type { Contents } from './command.ts'
 import { homeAliases } from './home-paths.ts'
 import { followHostUpdates } from './layer-updates.ts'
 import { openLayers, tidyLayers } from './layers.ts'
+import type { Layer } from './layers.ts'
 import { limitsOf } from './limits.ts'
 import { readMounts } from './mount-table.ts'
 import { chooseNetwork, desktopSocket } from './network.ts'
@@ -69,6 +70,8 @@ export interface Sandbox extends AsyncDisposable, Watched {
   /** The runner's settings of these names. */
   commands: { confine: string; confineGame: string }
   isWritable: (path: string) => boolean
+  /** Holds what the game writes in its own folder. Missing if it cannot write there. */
+  ownLayer: Layer | undefined
   /** Changes the runner's command so that it starts inside. */
   wrap: (runner: ChildOptions, publicAddresses: readonly string[]) => ChildOptions
 }
@@ -112,6 +115,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
     commands: { confine: enterCommand(limits, 'none'), confineGame: enterCommand(limits, network) },
     isWritable: (path) =>
       tracePath(path, changeable).writable !== undefined || aliases.some((alias) => isWithin(alias, path)),
+    ownLayer: wanted.map(({ path }) => shares.find((share) => share.path === path)?.layer).find(Boolean),
     wrap: (runner, publicAddresses) => wrap(runner, { ...contents, publicAddresses }, options),
     [Symbol.asyncDispose]: async () => {
       await updates?.[Symbol.asyncDispose]()

@@ -89,6 +89,16 @@ spec:
                 system: {type: string, maxLength: 40, description: "What it was made for, e.g. Game Boy. The library filters by it."}
                 description: {type: string, maxLength: 2000, description: Plain text for the game's page.}
                 needsKeyboard: {type: boolean, description: Whether the library warns that a gamepad is not enough to play it.}
+                collect:
+                  type: array
+                  maxItems: 16
+                  items: {type: string, minLength: 1, maxLength: 200}
+                  description: "Files that a tester's session hands to the host when it ends, such as logs and dumps. A path begins in the game's folder, with ~/ in its home, or with C:/ in a Windows game's drive. * and ? match within a name, and ** any folders."
+                  x-kubernetes-validations:
+                    - rule: self.all(path, path.matches('^(~/|[Cc]:/|[^/~%$])') && !path.matches('^[^Cc]:|^.:[^/]') && !path.matches('(^|/)[.][.](/|$)'))
+                      message: each path to collect begins in the game's folder (logs/*.txt), in its home (~/crash.dmp) or on a Windows game's drive (C:/users/*/AppData/game.log), and has no .. in it
+                    - rule: self.all(path, !path.contains('\\'))
+                      message: write the paths to collect with /, also those of a Windows game
                 groups:
                   type: array
                   maxItems: 16

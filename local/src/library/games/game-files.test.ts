@@ -62,6 +62,17 @@ test('a wrong game costs only itself, and its sentence has the file, the line an
   )
 })
 
+test("a path to collect begins in the game's folder, in its home or on drive C:, and stays there", async () => {
+  const good = ['logs/*.txt', './a..b', '~/.config/**/Player.log', 'C:/users/*/AppData/a.log']
+  const bad = ['/etc/passwd', '~/../x', '..', '~root/x', '%APPDATA%/a.log', '$HOME/a', 'D:/a', 'C:a', 'logs\\a.txt']
+  const files = [good, ...bad.map((path) => [path])].map(
+    (paths, at) => [`g${at}.yaml`, game(`g${at}`, `  collect: ${JSON.stringify(paths)}\n`)] as const,
+  )
+  const { games, problems } = await read(Object.fromEntries(files))
+  assert.deepEqual([games.map(({ spec }) => spec.collect), problems.length], [[good], bad.length])
+  for (const problem of problems) assert.match(problem, /spec.collect.* to collect /)
+})
+
 test("a relative program counts from the game's file, and quitting ends the session", async () => {
   const { games } = await read({ 'kart/game.yaml': game('kart', '  room: {runner: {launchCommand: [./kart]}}\n') })
   const runners = games.map(({ spec }) => sessionSpec(spec).runner)

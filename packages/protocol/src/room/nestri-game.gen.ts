@@ -71,6 +71,8 @@ export interface NestriGameSpecInput {
   description?: string
   /** Whether the library warns that a gamepad is not enough to play it. */
   needsKeyboard?: boolean
+  /** Files that a tester's session hands to the host when it ends, such as logs and dumps. A path begins in the game's folder, with ~/ in its home, or with C:/ in a Windows game's drive. * and ? match within a name, and ** any folders. Range: at most 16 items. */
+  collect?: string[]
   /** Who sees it, beside hosts. Empty means everybody who is signed in. Case does not count. An entry like adults + family asks for both groups. Range: at most 16 items. Default: []. */
   groups?: string[]
   /** Where its saved games are. */
@@ -101,6 +103,8 @@ export interface NestriGameSpec {
   description?: string
   /** Whether the library warns that a gamepad is not enough to play it. */
   needsKeyboard?: boolean
+  /** Files that a tester's session hands to the host when it ends, such as logs and dumps. A path begins in the game's folder, with ~/ in its home, or with C:/ in a Windows game's drive. * and ? match within a name, and ** any folders. Range: at most 16 items. */
+  collect?: string[]
   /** Who sees it, beside hosts. Empty means everybody who is signed in. Case does not count. An entry like adults + family asks for both groups. Range: at most 16 items. Default: []. */
   groups: string[]
   /** Where its saved games are. */
