@@ -24,7 +24,9 @@ const USAGE = `Usage: operator [self-test [--namespace NAME] [--relay NAME] [--t
        operator maintenance REQUEST
        operator invite REQUEST
        operator home-job FOLDER TOKEN_HASH
+       operator result-files FOLDER TOKEN_HASH
        operator copy-saves FOLDER COVER ROOM
+       operator collect-files JOB
        operator scan FOLDER TOKEN_HASH [ADDRESS]
        operator backup FOLDER CRONJOB KEEP
 
@@ -39,6 +41,8 @@ or ~/.kube/config, and takes its settings from environment variables (docs/confi
   maintenance in the portal's container: pass on the JSON of nestri close or nestri open
   invite      in the portal's container: pass on the JSON of nestri invite
   home-job    in a pod that the operator starts: let the portal work on the saved games in FOLDER
+  result-files in a pod that the operator starts: keep testers' files in FOLDER for the portal
+  collect-files in a tester's pod: when it is stopped, send the files that the JSON names to the portal
   copy-saves  in a runner's pod: copy the saved games in FOLDER, and fill COVER, which then hides the copies
   scan        in a pod that the operator starts: list the ROMs in FOLDER for a NestriCollection
   backup      in a pod of the chart's CRONJOB: back up NESTRI_NAMESPACE into FOLDER, and keep the newest KEEP files
@@ -48,6 +52,19 @@ async function runHomeJob([home, tokenHash]: readonly string[], { signal, log }:
   if (!home || !tokenHash) throw new ExitError(EXIT_USAGE, `home-job needs a folder and a token's hash\n\n${USAGE}`)
   const { serveHome } = await import('./portal/home-job-http.ts')
   await serveHome({ home, tokenHash, listen: { port: HOME_JOB_PORT }, signal, log })
+}
+
+async function runResultFiles([folder, tokenHash]: readonly string[], { signal, log }: App): Promise<void> {
+  if (!folder || !tokenHash)
+    throw new ExitError(EXIT_USAGE, `result-files needs a folder and a token's hash\n\n${USAGE}`)
+  const { serveResults } = await import('./result-files/http.ts')
+  await serveResults(folder, { tokenHash, listen: { port: HOME_JOB_PORT }, signal, log })
+}
+
+async function runCollectFiles([job]: readonly string[], app: App): Promise<void> {
+  if (!job) throw new ExitError(EXIT_USAGE, `collect-files needs a job\n\n${USAGE}`)
+  const { runCollector } = await import('./collect-files.ts')
+  await runCollector(job, app)
 }
 
 async function runPolicyProbe([address]: readonly string[], { signal }: App): Promise<void> {
@@ -86,6 +103,8 @@ const HELPERS = new Map<string | undefined, (args: readonly string[], app: App) 
   ['home-job', runHomeJob],
   ['policy-probe', runPolicyProbe],
   ['copy-saves', runCopySaves],
+  ['collect-files', runCollectFiles],
+  ['result-files', runResultFiles],
 ])
 
 /** Runs the command that the command line names, or the operator if it names none. */

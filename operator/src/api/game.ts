@@ -18,11 +18,18 @@ export const PERSON_LABEL = 'nestri.io/person'
 export const FRESH_LABEL = 'nestri.io/fresh'
 /** On a session: the host's limits for the copy before it, as JSON. */
 export const SAVES_LIMITS_ANNOTATION = 'nestri.io/saves-limits'
+/** On a tester's session: the files to collect and the resources of the container that does it, as JSON. */
+export const COLLECT_ANNOTATION = 'nestri.io/collect'
 
 /** On a collection's PC game and its sessions: how a home recognizes its saves, as JSON. */
 export const IDENTITY_ANNOTATION = 'nestri.io/identity'
 /** The entries of the portal's ConfigMap and Secrets. */
-export const PORTAL_FILES = { sessions: 'sessions.json', people: 'people.json', key: 'key.json' } as const
+export const PORTAL_FILES = {
+  sessions: 'sessions.json',
+  people: 'people.json',
+  results: 'results.json',
+  key: 'key.json',
+} as const
 
 /** The game of a room, for metrics: its NestriGame in a library, and otherwise the room's own name. */
 export function gameNameOf({ metadata }: KubeObject): string {

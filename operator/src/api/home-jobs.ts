@@ -16,12 +16,14 @@ export const ERASED_ANNOTATION = 'nestri.io/erased-claims'
 export const ERASING = 'their files are being erased'
 export const HOME_JOB_PORT = 8090
 export const MAX_HOME_REQUESTS = 64
+/** The `app.kubernetes.io/name` of the claim with testers' files. */
+export const RESULT_FILES_NAME = 'nestri-result-files'
 
 export interface HomeRequest {
   id: string
   home: string
-  /** `create` is `open`, but first makes a missing volume as `game` would. */
-  action: 'open' | 'create' | 'delete'
+  /** `create` is `open`, but first makes a missing volume as `game` would. `results` opens the volume of testers' files. */
+  action: 'open' | 'create' | 'delete' | 'results'
   game: string
   /** Of the token that the pod accepts. */
   tokenHash: string
@@ -41,7 +43,7 @@ const requests = v.pipe(
     v.object({
       id: v.pipe(v.string(), v.regex(/^[a-f\d]{16}$/)),
       home: homeName,
-      action: v.picklist(['open', 'create', 'delete']),
+      action: v.picklist(['open', 'create', 'delete', 'results']),
       game: gameId,
       tokenHash: v.pipe(v.string(), v.regex(/^[\w-]{43}$/)),
       claimUid: v.string(),
@@ -61,6 +63,11 @@ export function requestsIn(document: KubeObject | undefined): HomeRequest[] {
 /** The operator's answer to a request, once there is one. */
 export function answerIn(document: KubeObject | undefined, id: string): HomeAnswer | undefined {
   return parseAnnotation(answers, document?.metadata.annotations?.[ANSWERS_ANNOTATION])?.find((one) => one.id === id)
+}
+
+/** Whether a claim holds testers' files. They expire, so they are neither backed up nor counted as saved games. */
+export function holdsResultFiles({ metadata }: KubeObject): boolean {
+  return metadata.labels?.['app.kubernetes.io/name'] === RESULT_FILES_NAME
 }
 
 /** The uids in a relay's ERASED_ANNOTATION. */

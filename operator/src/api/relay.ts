@@ -28,6 +28,8 @@ export const relayNames = {
   relayKeys: (relay: string): string => `${relay}-relay-keys`,
   portalKey: (relay: string): string => `${relay}-portal-key`,
   portalPeople: (relay: string): string => `${relay}-portal-people`,
+  resultFiles: (relay: string): string => `${relay}-result-files`,
+  portalResults: (relay: string): string => `${relay}-portal-results`,
   portalSessions: (relay: string): string => `${relay}-portal-sessions`,
 } as const
 

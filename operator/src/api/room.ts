@@ -19,6 +19,8 @@ export type RoomPhase = NonNullable<RoomStatus['phase']>
 export const childNames = {
   pod: (room: string): string => `${room}-runner`,
   runnerToken: (room: string): string => `${room}-runner-token`,
+  /** It ends like a runner's token, so no room can name it. */
+  filesToken: (room: string): string => `${room}-files-runner-token`,
   invites: (room: string): string => `${room}-invites`,
   /** A relay's policy has the relay's name, in which there is no dot. */
   networkPolicy: (room: string): string => `${room}.runner`,

@@ -3,6 +3,7 @@
 
 import type { Clock } from '@nestri/runtime'
 import type { Finding } from '../api/conditions.ts'
+import { holdsResultFiles } from '../api/home-jobs.ts'
 import { RELAY_LABEL } from '../api/labels.ts'
 import { relayFinding } from '../api/relay-reasons.ts'
 import type { Informer, KubeClient } from '../kube/contract.ts'
@@ -37,9 +38,11 @@ export class ReclaimPolicies {
   /** Of the bound homes and saves volumes of a namespace. Never throws. */
   async of(namespace: string, signal: AbortSignal): Promise<HomePolicies> {
     const { client, informers, clock } = this.#options
-    const claims = [...informers.claims.list()].filter(
-      ({ metadata, spec }) => metadata.namespace === namespace && spec?.volumeName && !metadata.labels?.[RELAY_LABEL],
-    )
+    const claims = [...informers.claims.list()]
+      .filter(
+        ({ metadata, spec }) => metadata.namespace === namespace && spec?.volumeName && !metadata.labels?.[RELAY_LABEL],
+      )
+      .filter((claim) => !holdsResultFiles(claim))
     const nowMs = clock.monotonicMs()
     const dueMs = (claim: PersistentVolumeClaim): number => this.#known.get(claim)?.dueMs ?? 0
     const due = claims.filter((claim) => dueMs(claim) <= nowMs).sort((a, b) => dueMs(a) - dueMs(b))

@@ -5,7 +5,7 @@
 import { sessionSpec } from '@nestri/room'
 import { messageOf } from '@nestri/runtime'
 import { LIBRARY_LABEL } from '../api/game.ts'
-import { answerIn, ANSWERS_ANNOTATION, mayBeHomeOf, requestsIn } from '../api/home-jobs.ts'
+import { answerIn, ANSWERS_ANNOTATION, holdsResultFiles, mayBeHomeOf, requestsIn } from '../api/home-jobs.ts'
 import type { HomeAnswer, HomeRequest } from '../api/home-jobs.ts'
 import { claimEntry, inventoryOf } from '../api/inventory.ts'
 import { MANAGED_BY_SELECTOR } from '../api/labels.ts'
@@ -28,7 +28,7 @@ import { HOLDS_BACKUPS, isBackupClaim } from '../room/state/backup-claim.ts'
 import { INDEX } from '../room/state/informers.ts'
 import type { RoomInformers } from '../room/state/informers.ts'
 import { deleteClaim, followErasure, isEvicted, JOB_CONTAINER, withoutErasure } from './home-deletion.ts'
-import { homeJobName, renderHomeJobPod } from './home-job-pod.ts'
+import { claimNameOf, homeJobName, renderHomeJobPod, resultsClaim } from './home-job-pod.ts'
 import { homeRoom } from './home-room.ts'
 import { namedBy } from './informers.ts'
 import type { LibraryOptions } from './informers.ts'
@@ -131,9 +131,10 @@ function stateOf(pod: Pod): Answer {
 
 /** @throws with the reason for a refusal */
 async function advance(pass: Pass, request: HomeRequest, pod: Pod | undefined): Promise<Answer> {
-  const { client, informers, namespace, signal } = pass
-  const key = { namespace, name: `${request.home}-home` }
+  const { client, informers, relay, namespace, signal } = pass
+  const key = { namespace, name: claimNameOf(request, relay) }
   const claim = await client.get(resources.persistentVolumeClaims, key, signal)
+  if (request.action === 'results') return await openResults(pass, request, claim)
   if (claim === undefined && request.action === 'delete') return { state: 'deleted', detail: '' }
   requireOwnHome(pass, key.name, claim)
   const isUsed = informers.pods.byIndex(INDEX.claim, keyText(key)).some((one) => !isTerminal(one))
@@ -141,6 +142,20 @@ async function advance(pass: Pass, request: HomeRequest, pod: Pod | undefined): 
   if (claim !== undefined && request.action === 'delete') return await deleteHome(pass, request, claim, pod)
   if (claim?.metadata.deletionTimestamp !== undefined)
     return { state: 'waiting', detail: 'their volume is being deleted' }
+  return await startPod(pass, request, claim)
+}
+
+async function openResults(
+  pass: Pass,
+  request: HomeRequest,
+  found: PersistentVolumeClaim | undefined,
+): Promise<Answer> {
+  const { client, config, relay, namespace, signal } = pass
+  const claim = found ?? (await client.create(resources.persistentVolumeClaims, resultsClaim(relay), signal))
+  const { name, deletionTimestamp } = claim.metadata
+  if (!holdsResultFiles(claim) || isBackupClaim(config, namespace, name))
+    throw new Error(`the volume ${name} exists, and was not made for testers' files`)
+  if (deletionTimestamp !== undefined) return { state: 'waiting', detail: 'their volume is being deleted' }
   return await startPod(pass, request, claim)
 }
 

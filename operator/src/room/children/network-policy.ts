@@ -13,6 +13,7 @@ import { withAppliedHash } from '../../kube/server-side-apply.ts'
 import type { RoomConfig } from '../state/config.ts'
 import { hasEarlierRules, NETWORK_LABEL, networkOf } from '../state/confinement.ts'
 import { maskedCidr } from './cidr.ts'
+import { collectionOf } from './collector.ts'
 import { ownerOf } from './references.ts'
 
 interface RoomNetwork {
@@ -62,7 +63,7 @@ export function roomPolicy({ room, pod, relay, config }: RoomNetwork): Applied |
       namespace,
       name: childNames.networkPolicy(name),
       labels: roomLabels(name),
-      ownerReferences: [ownerOf(room)],
+      ownerReferences: [ownerOf(room), ...collectingPod(room, pod)],
     },
     spec: {
       podSelector: { matchLabels: { [ROOM_LABEL]: name } },
@@ -78,6 +79,12 @@ export function roomPolicy({ room, pod, relay, config }: RoomNetwork): Applied |
       ],
     },
   } as Applied
+}
+
+/** The collector reaches the relay after its room was deleted, so the policy must last as long as its pod. */
+function collectingPod(room: Room, pod: Pod | undefined): object[] {
+  if (pod === undefined || collectionOf(room) === undefined) return []
+  return [{ apiVersion: 'v1', kind: 'Pod', name: pod.metadata.name, uid: pod.metadata.uid }]
 }
 
 /**

@@ -24,6 +24,7 @@ import { hasLauncher, usesSandbox } from '../state/launchers.ts'
 import { RUNNER_CONTAINER } from '../state/observed.ts'
 import { affinityOf } from './affinity.ts'
 import type { HomeNodes } from './affinity.ts'
+import { COLLECT_SECONDS, collectorParts } from './collector.ts'
 import { settingsDigest, specDigest } from './digests.ts'
 import { extraFiles } from './extra-files.ts'
 import { gameVariables } from './game-env.ts'
@@ -77,7 +78,8 @@ export function renderPod(given: RunnerPod): Applied {
   const { room, gpu, config } = pod
   const { scheduling, session } = room.spec
   const name = childNames.pod(room.metadata.name)
-  const initContainers = initContainersOf(pod)
+  const collector = collectorParts(pod)
+  const initContainers = [...initContainersOf(pod), ...(collector ? [{ ...container(pod), ...collector }] : [])]
   const ownSecrets = (room.spec.runner.imagePullSecrets ?? []).map((secret) => secret.name)
   const pullSecrets = new Set([...ownSecrets, ...config.imagePullSecrets])
   const optional = {
@@ -102,7 +104,7 @@ export function renderPod(given: RunnerPod): Applied {
     },
     spec: {
       restartPolicy: 'Never',
-      terminationGracePeriodSeconds: session.terminationGracePeriodSeconds,
+      terminationGracePeriodSeconds: session.terminationGracePeriodSeconds + (collector ? COLLECT_SECONDS : 0),
       ...podAccount(room.spec.pod),
       enableServiceLinks: false,
       nodeSelector: nodeSelectorOf(scheduling.nodeSelector, room.spec.runner.image, config.imageArchitecture),

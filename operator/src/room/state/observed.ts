@@ -190,8 +190,17 @@ export const TRIAL_CONTAINER = 'gpu-trial'
 /** The init container that copies a session's saves. */
 export const COPY_CONTAINER = 'copy-saves'
 
+/** The sidecar that collects a tester's files. */
+export const COLLECTOR_CONTAINER = 'collect-files'
+
 /** All init containers that the operator may give a runner's pod. */
-export const INIT_CONTAINERS: readonly string[] = [GROUP_CONTAINER, PREPARE_CONTAINER, COPY_CONTAINER, TRIAL_CONTAINER]
+export const INIT_CONTAINERS: readonly string[] = [
+  GROUP_CONTAINER,
+  PREPARE_CONTAINER,
+  COPY_CONTAINER,
+  TRIAL_CONTAINER,
+  COLLECTOR_CONTAINER,
+]
 
 /** The runner's container, or its init container if that cannot start or has failed. */
 export function runnerContainer(pod: Pod): ContainerStatus | undefined {
