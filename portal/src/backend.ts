@@ -71,6 +71,8 @@ export interface Game {
   sandbox?: SandboxView | undefined
   /** On a cluster, such a pod counts as a sandbox. */
   hasRestrictedPod?: boolean | undefined
+  /** The files that a tester's session hands to the host. */
+  collects?: readonly string[] | undefined
   /** Why a link for testers must not start it, although it is sandboxed. */
   testProblem?: string | undefined
   /** The same, but a tester who already plays goes on. */
@@ -148,7 +150,7 @@ export interface Shortage {
 }
 
 /** `build` names the version of the game's files that a room runs, and `crashes` counts those of its game. */
-export type RoomStatus = RoomProgress & { build?: string; crashes?: number }
+export type RoomStatus = RoomProgress & { build?: string; crashes?: number; crashOutput?: readonly string[] }
 
 /** `output` has a failed game's last lines. Only hosts see it, `hint` and `graphics`. */
 type RoomProgress =
@@ -238,6 +240,8 @@ export interface Backend {
   people: DocumentStore
   /** A `wishList` with further fields. Writing it starts and ends rooms. */
   sessions: DocumentStore
+  /** The records of testers' sessions. */
+  results: DocumentStore
   /** By the wish's `room`. A room is listed, also as `ended`, until its wish is gone and it has shut down. */
   rooms: () => ReadonlyMap<string, RoomStatus>
   /** Sessions at once: the default, and the most that the host may set. */

@@ -17,7 +17,7 @@ import type { State } from './core/documents.ts'
 import { followMerges } from './core/merged-games.ts'
 import { firstHost, invite } from './core/people.ts'
 import { expireUnused } from './core/unused-accounts.ts'
-import { usageOf } from './core/usage.ts'
+import { testProgress, usageOf } from './core/usage.ts'
 import { graphicsOf, namedOwner } from './core/views.ts'
 import { admittedIds } from './core/visitors.ts'
 import type { Services } from './http/context.ts'
@@ -41,6 +41,7 @@ import { Library } from './state/library.ts'
 import { PortalMetrics } from './state/metrics.ts'
 import { Turns } from './state/turns.ts'
 import { Warnings } from './state/warnings.ts'
+import { Results } from './testers/results.ts'
 import { runInvite } from './terminal-invites.ts'
 
 /** How often sessions and relays are checked. A change in the backend also triggers a check at once. */
@@ -102,6 +103,7 @@ export class Portal implements AsyncDisposable {
       }
       this.#streams.publish()
     })
+    const results = new Results(backend.results, library, now).on('change', () => this.#streams.publish())
     const oidc = settings.oidcIssuer === '' ? undefined : new Oidc(settings)
     const parts = { backend, settings, log, now, library, metrics, audit, warnings, oidc }
     this.#services = {
@@ -111,6 +113,7 @@ export class Portal implements AsyncDisposable {
       pairings: new Pairings(now),
       savesJobs: new SavesJobs(backend.homeJobs, now),
       testerTurns: new Turns(),
+      results,
       onError: (error) => this.#onError(error),
     }
     this.#streams = new Streams(this.#services)
@@ -128,6 +131,7 @@ export class Portal implements AsyncDisposable {
     library.on('session', (event) => {
       metrics.onSession(event)
       audit.onSession(event)
+      if (event.type === 'end') results.onEnd(event)
     })
   }
 
@@ -162,12 +166,13 @@ export class Portal implements AsyncDisposable {
    * process writes these at shutdown.
    */
   openRecords(result: string): AuditEntry[] {
-    const { sessions, queue } = this.#services.library.state.play
-    const atUnixMs = this.#services.now()
-    return [...sessions, ...queue].map((session) => ({
-      atUnixMs,
-      ...endRecord({ ...session, usage: usageOf(session, atUnixMs) }, result),
-    }))
+    const { accounts, play } = this.#services.library.state
+    const facts = this.#services.library.facts()
+    return [...play.sessions, ...play.queue].map((session) => {
+      const test = testProgress(accounts, session, facts)
+      const usage = usageOf(session, facts.nowMs, test && { ...test, end: 'interrupted' })
+      return { atUnixMs: facts.nowMs, ...endRecord({ ...session, usage }, result) }
+    })
   }
 
   /** The running and queued sessions, with the names of person and game. `since` is an ISO 8601 time. */
@@ -225,7 +230,7 @@ export class Portal implements AsyncDisposable {
   }
 
   /**
-   * Invites a person or testers, or revokes a link for testers. It checks no rights, so expose it only to callers who may
+   * Invites a person or testers, lists or revokes links for testers, or returns their records. It checks no rights, so expose it only to callers who may
    * also call `hostInvite`.
    * @param input an InviteRequest
    * @param url the library's address for other people
@@ -268,12 +273,15 @@ export class Portal implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    const wasStarted = this.isStarted
     clearInterval(this.#timer)
     this.#timer = undefined
     this.relays[Symbol.dispose]()
     await this.#runningTick
     await this.#services.savesJobs[Symbol.asyncDispose]()
-    await this.#services.library.save(SAVE_TIMEOUT_MS)
+    const { library, results } = this.#services
+    if (wasStarted) results.follow()
+    await Promise.all([library.save(SAVE_TIMEOUT_MS), wasStarted && results.trySave(SAVE_TIMEOUT_MS)])
     this.#streams[Symbol.dispose]()
   }
 
@@ -299,7 +307,7 @@ export class Portal implements AsyncDisposable {
     this.#lastSeenGames = games
     this.#runningTick = library
       .updateNow(({ accounts }) => followMerges(accounts, changedGames))
-      .then(() => metrics.observe(library.state, library.facts()), onError)
+      .then(() => this.#observe(), onError)
       .finally(() => {
         this.#runningTick = undefined
         if (this.#needsAnotherTick) this.#tick()
@@ -317,7 +325,7 @@ export class Portal implements AsyncDisposable {
   }
 
   #onChange({ play: oldPlay }: State): void {
-    const { library, metrics } = this.#services
+    const { library } = this.#services
     for (const { home } of [...oldPlay.sessions, ...library.state.play.sessions])
       this.#services.savesJobs.sizes.delete(home)
     // When a visitor is removed from a session, revoke their pass at the relay even if they are offline. Otherwise
@@ -328,8 +336,15 @@ export class Portal implements AsyncDisposable {
     }
     this.#syncViewers()
     this.#checkWarnings()
-    metrics.observe(library.state, library.facts())
+    this.#observe()
     this.#streams.publish()
+  }
+
+  #observe(): void {
+    const { library, metrics, results } = this.#services
+    const facts = library.facts()
+    metrics.observe(library.state, facts)
+    results.follow(facts)
   }
 
   /**
@@ -339,7 +354,9 @@ export class Portal implements AsyncDisposable {
   #syncViewers(): void {
     const { library } = this.#services
     const { accounts, play } = library.state
-    const { passes, reports } = this.relays
+    const { passes, reports, passesWithVideo } = this.relays
+    library.isVideoKnown = passesWithVideo !== undefined
+    if (passesWithVideo !== undefined) library.videos.set(passesWithVideo)
     const admitted = new Map(play.sessions.map((session) => [session.room, admittedIds(accounts, session)]))
     for (const { room, id } of passes) if (admitted.get(room)?.has(id) !== true) this.relays.removePass(room, id)
     if (!isDeepStrictEqual(reports, library.reports)) this.#streams.publish()
@@ -348,7 +365,8 @@ export class Portal implements AsyncDisposable {
   }
 
   #checkWarnings(): void {
-    const { library, backend, warnings, settings } = this.#services
+    const { library, backend, warnings, settings, results } = this.#services
+    warnings.set('results', results.warning)
     const message = library.storageProblems.join(' ')
     const hint = 'Sessions can still be ended and people removed, but a restart before this is fixed would undo that.'
     warnings.set('storage', message === '' ? undefined : { message, hint })

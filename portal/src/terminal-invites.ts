@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Carries out the requests of `nestri invite`. It checks no rights.
+// Carries out the requests of `nestri invite` and `results`. It checks no rights.
 
+import type { TestLinkView } from '@nestri/protocol/library'
 import { hashOf, waitFor } from '@nestri/runtime'
+import type { TestLink } from './core/documents.ts'
 import { refusal } from './core/facts.ts'
 import { addPlayer, invite } from './core/people.ts'
 import { addTestLink, revokeTestLink } from './core/test-links.ts'
+import { linkViews } from './core/test-sessions.ts'
 import type { Services } from './http/context.ts'
+import { utcMinute } from './invites.ts'
 import type { InviteAnswer, InviteRequest } from './invites.ts'
 
 type Request<A> = Extract<InviteRequest, { action: A }>
-type Outcome = InviteAnswer & { target: string }
+/** `target` is for the audit log, and missing if nothing has changed. */
+type Outcome = InviteAnswer & { target?: string }
 
 /** A pipeline applies its game just before it asks for a link. */
 const NEW_GAME_WITHIN_MS = 3_000
@@ -20,14 +25,33 @@ const SAVE_WITHIN_MS = 2_000
  * @throws {NestriError} with the reason for a refusal
  */
 export async function runInvite(services: Services, request: InviteRequest, origin: string): Promise<InviteAnswer> {
-  const { target, ...answer } =
-    request.action === 'invite'
-      ? await invitePerson(services, request, origin)
-      : request.action === 'add-test-link'
-        ? await inviteTesters(services, request, origin)
-        : await revoke(services, request)
-  services.audit.record({ actor: '', action: request.action, target, address: '', result: 'ok' })
+  const { target, ...answer } = await outcomeOf(services, request, origin)
+  if (target !== undefined)
+    services.audit.record({ actor: '', action: request.action, target, address: '', result: 'ok' })
   return answer
+}
+
+async function outcomeOf(services: Services, request: InviteRequest, origin: string): Promise<Outcome> {
+  const { library, results } = services
+  switch (request.action) {
+    case 'invite':
+      return await invitePerson(services, request, origin)
+    case 'add-test-link':
+      return await inviteTesters(services, request, origin)
+    case 'revoke-test-link':
+      return await revoke(services, request)
+    case 'list-test-links': {
+      const data = linkViews(library.state, library.facts(), request.game)
+      return { note: data.length === 0 ? 'There is no such link for testers.' : '', data }
+    }
+    case 'list-results': {
+      const data = await results.list(request)
+      // A mistyped name must not read as a playtest without sessions.
+      if (data.results.length === 0 && request.game !== undefined && !library.facts().games.has(request.game))
+        throw refusal(`the library has no game ${request.game}`)
+      return { note: '', data }
+    }
+  }
 }
 
 async function invitePerson(
@@ -39,8 +63,9 @@ async function invitePerson(
   const { handle, secret } = await library.update(({ accounts }, facts) =>
     invite(addPlayer(accounts, request, homes), facts),
   )
+  const link = `${origin}/#invite=${secret}`
   const note = `${request.name} has the handle ${handle}. The link signs in one device, within 7 days.`
-  return { target: handle, link: `${origin}/#invite=${secret}`, note }
+  return { target: handle, link, note, data: { link, handle } }
 }
 
 async function inviteTesters(
@@ -48,21 +73,42 @@ async function inviteTesters(
   { action: _action, ...body }: Request<'add-test-link'>,
   origin: string,
 ): Promise<Outcome> {
-  const { game, visitors, minutes, sessions } = body
-  const isListed = (): boolean => library.facts().games.has(game)
+  const isListed = (): boolean => library.facts().games.has(body.game)
   // `addTestLink` words the refusal.
   await waitFor(isListed, { what: 'the game', deadlineMs: NEW_GAME_WITHIN_MS }).catch(() => undefined)
-  const { secret, expiresUnixMs } = await library.update(({ accounts }, facts) => addTestLink(accounts, body, facts))
-  const until = `${new Date(expiresUnixMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`
-  const note = `The link admits ${visitors} visitors for ${minutes} min each, ${sessions} at once, until ${until}.`
-  return { target: game, link: `${origin}/#test=${secret}`, note: note.replace(' 1 visitors', ' 1 visitor') }
+  const { id, secret, isNew } = await library.update(({ accounts }, facts) => addTestLink(accounts, body, facts))
+  const view = viewOf(library, id)
+  const { limits, sessionsAtOnce, expiresUnixMs } = view
+  const visitors = limits.visitors === 1 ? '1 visitor' : `${limits.visitors} visitors`
+  const note = [
+    isNew ? 'The link admits' : 'This link exists already, and keeps its limits. It admits',
+    `${visitors} for ${limits.minutes} min each, ${sessionsAtOnce} at once, until ${utcMinute(expiresUnixMs)}.`,
+  ].join(' ')
+  const link = `${origin}/#test=${secret}`
+  return { ...(isNew && { target: body.game }), link, note, data: { link, isNew, ...view } }
 }
 
-async function revoke({ library }: Services, { secret }: Request<'revoke-test-link'>): Promise<Outcome> {
-  const hash = hashOf(secret)
-  const target = await library.updateNow(({ accounts }) => revokeTestLink(accounts, (link) => link.hash === hash))
+async function revoke({ library }: Services, request: Request<'revoke-test-link'>): Promise<Outcome> {
+  const id = meantLink(library.state.accounts.testLinks ?? [], request)
+  const target = await library.updateNow(({ accounts }) => revokeTestLink(accounts, id))
   await library.save(SAVE_WITHIN_MS)
-  if (library.storedAccounts.some(({ testLinks }) => testLinks?.some((link) => link.hash === hash && !link.ended)))
+  if (library.storedAccounts.some(({ testLinks }) => testLinks?.some((link) => link.id === id && !link.ended)))
     throw refusal('the link is revoked, but that could not be stored yet, so a restart would undo it')
-  return { target, note: 'The link is revoked, and its sessions end.' }
+  return { target, note: 'The link is revoked, and its sessions end.', data: viewOf(library, id) }
+}
+
+/** The id of the link, or empty. A name means the newest link that has it, which is the only one that can be open. */
+function meantLink(links: readonly TestLink[], { secret, which, game }: Request<'revoke-test-link'>): string {
+  if (secret !== undefined) return links.find(({ hash }) => hash === hashOf(secret))?.id ?? ''
+  const found = links.filter(
+    (link) => [link.id, link.name ?? link.id].includes(which ?? '') && link.game === (game ?? link.game),
+  )
+  if (new Set(found.map((link) => link.game)).size > 1) throw refusal('several games have such a link; add --game')
+  return found.at(-1)?.id ?? ''
+}
+
+function viewOf(library: Services['library'], id: string): TestLinkView {
+  const view = linkViews(library.state, library.facts()).find((one) => one.id === id)
+  if (view === undefined) throw refusal('there is no such link for testers')
+  return view
 }

@@ -124,6 +124,8 @@ export class Site implements AsyncDisposable {
   }
   readonly host = this.client()
   readonly settings: PortalSettings = { ...parseEnv(portalEnv, {}).values, proxySecret: PROXY_SECRET }
+  /** What the relays report of viewers. While it is undefined, no relay reports. */
+  viewers: { room: string; id: string; hasVideo: boolean }[] | undefined
   portal!: Portal
   connection!: ClientHttp2Session
 
@@ -138,6 +140,11 @@ export class Site implements AsyncDisposable {
 
   client(address = '192.0.2.1', headers: Headers = {}): Client {
     return new Client(this, address, headers)
+  }
+
+  /** A studio's script, with a token for playtests. */
+  backend(token: string): Client {
+    return this.client('192.0.2.9', { authorization: `Bearer ${token}` })
   }
 
   /** A new player on a device of their own. */
@@ -170,6 +177,14 @@ export class Site implements AsyncDisposable {
     this.portal = new Portal({
       backend: {
         ...this.world.backend,
+        results: {
+          name: 'results',
+          read: async () => this.world.results.text,
+          write: async (written) => {
+            assert.ok(!this.world.results.isBroken, 'the disk is full')
+            this.world.results.text = written
+          },
+        },
         problems: () => [],
         cover: async () => undefined,
         homes: this.homeJobs.list,
@@ -187,6 +202,10 @@ export class Site implements AsyncDisposable {
       log: Object.assign(createLogger('portal', 'silent'), { warn: note, error: note }),
       onAudit: (entry) => this.audit.push(entry),
       now: () => this.world.nowMs,
+    })
+    Object.defineProperties(this.portal.relays, {
+      passes: { get: () => this.viewers ?? [] },
+      passesWithVideo: { get: () => this.viewers?.flatMap(({ id, hasVideo }) => (hasVideo ? id : [])) },
     })
     await this.portal.start()
     const [ours, theirs] = duplexPair()

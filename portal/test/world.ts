@@ -30,6 +30,8 @@ export class World {
   games: readonly Game[] = GAMES
   readonly rooms = new Map<string, RoomStatus>()
   readonly texts: { people?: string; sessions?: string } = {}
+  /** The document of testers' records. Its writes fail while `isBroken`. */
+  readonly results: { text?: string; isBroken?: boolean } = {}
   /** The ends that all portals so far have logged. */
   readonly records: EndEvent[] = []
   /** What happens to the next writes. */

@@ -54,6 +54,13 @@ export const LIBRARY: DashboardSpec = {
         },
       },
       {
+        title: 'Time played',
+        text: 'In each interval, by game, for members and for testers. Pauses and testers without video do not count.',
+        unit: 's',
+        show: 'stack',
+        queries: { '{{game}}, {{player}}s': growth('played_seconds_total', 'game, player') },
+      },
+      {
         title: 'Ends',
         text: "By reason. The host's page explains each failure.",
         unit: 'short',

@@ -29,7 +29,7 @@ rules:
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list]}
   - {apiGroups: [""], resources: [configmaps], verbs: [get]}
   - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $relay }}-portal-sessions], verbs: [patch]}
-  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $relay }}-portal-people], verbs: [get, patch]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $relay }}-portal-people, {{ $relay }}-portal-results], verbs: [get, patch]}
   - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $relay }}-portal-key], verbs: [get]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [{{ $relay }}-portal], verbs: [get, patch, watch]}

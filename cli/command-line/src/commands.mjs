@@ -3,6 +3,7 @@
 // The one table of commands. Parsing, help, completion, docs/commands.md and the entry scripts read it.
 
 import {
+  CHECK_OPTIONS,
   CLUSTER_OPTIONS,
   COVER_SERVER,
   flag,
@@ -14,6 +15,7 @@ import {
   ONLY_CLUSTER,
   PUSH_OPTIONS,
   RELAY_OPTIONS,
+  RESULTS_OPTIONS,
   START_OPTIONS,
   text,
   VIEW_OPTIONS,
@@ -105,11 +107,11 @@ export const COMMANDS = {
   },
   invite: {
     summary: 'prints a link for a new member of the library, or for testers',
-    usage: ['NAME | --game NAME', '--revoke LINK'],
+    usage: ['NAME | --game NAME', '--revoke LINK', '--list'],
     operands: { NAME: 'the person, who gets an account and saved games of their own' },
     options: INVITE_OPTIONS,
     notes: [
-      'Testers need no account, play one confined game, and keep no saved games (docs/builds.md).',
+      'Testers need no account, play one confined game, and keep no saved games (docs/playtests.md).',
       MAINTENANCE_RIGHTS,
     ],
     program: 'cli/src/machine/invite-main',
@@ -184,8 +186,28 @@ export const COMMANDS = {
       IMAGE: 'such as registry.example.org/studio/racer:42',
     },
     options: PUSH_OPTIONS,
-    notes: ['It uses the credentials of docker login, and needs no Docker. Pass its output to kubectl apply -f -.'],
+    notes: ['It uses the login of Docker or Podman, and needs neither. Pass its output to kubectl apply -f -.'],
+    nodeArgs: ['--use-system-ca'],
     program: 'cli/src/cluster/push-main',
+  },
+  check: {
+    summary: 'plays a game once on a cluster, as a tester gets it',
+    usage: ['--game NAME'],
+    options: CHECK_OPTIONS,
+    notes: ["It exits with 1 and the game's output if the game does not start, shows no picture or crashes."],
+    program: 'cli/src/cluster/check-main',
+    clusterProgram: 'cli/src/cluster/check-main',
+  },
+  results: {
+    summary: "writes the records of testers' sessions as CSV and files",
+    usage: ['[--game NAME]'],
+    options: RESULTS_OPTIONS,
+    notes: [
+      'Testers and their games wrote these files, so treat them as untrusted (docs/playtests.md).',
+      MAINTENANCE_RIGHTS,
+    ],
+    program: 'cli/src/machine/results-main',
+    clusterProgram: 'cli/src/cluster/results-main',
   },
   games: {
     summary: "writes a volume's games as a kustomization, for GitOps",

@@ -58,11 +58,14 @@ export const LIBRARY_RELAY = forNamespace('NAME', "the library's NestriRelay, if
 export const INVITE_OPTIONS = {
   groups: text('A,B', "the person's groups"),
   game: text('NAME', 'invite testers to this NestriGame'),
+  name: text('NAME', "with --game: the link's name; the same name gives the same link while that is open"),
   visitors: text('N', 'with --game: how many people may press Play (default 10, at most 1000)'),
   minutes: text('N', 'with --game: the playing time of each (default 30)'),
   sessions: text('N', 'with --game: how many play at once (default 2)'),
   expires: text('TIME', 'with --game: how long the link works, such as 90m, 12h or 7d (default 1d)'),
-  revoke: text('LINK', 'end a link for testers, and its sessions'),
+  revoke: text('LINK', 'end a link for testers, and its sessions; its id works too, and with --game its name'),
+  list: flag("list the links for testers, with each build's figures; --game narrows it"),
+  json: flag('print the result as JSON'),
   ...NAMESPACE_OPTIONS,
   relay: LIBRARY_RELAY,
   help,
@@ -73,8 +76,30 @@ export const PUSH_OPTIONS = {
   name: text('NAME', "the resource's name, under which saved games are kept; by default the image's"),
   title: text('TITLE', 'what the library calls the game'),
   program: text('PATH', 'the program in FOLDER, if it has several'),
+  exclude: /** @type {const} */ ({ ...text('GLOB', 'also leave out these files; may be repeated'), multiple: true }),
+  include: /** @type {const} */ ({
+    ...text('GLOB', 'push these files, although they are left out by default; may be repeated'),
+    multiple: true,
+  }),
   'pull-secret': text('NAME', 'the Secret with which the cluster pulls a private image'),
   'plain-http': flag('allow a registry without TLS; one on loopback needs no flag'),
+  help,
+}
+
+export const CHECK_OPTIONS = {
+  game: text('NAME', 'the NestriGame'),
+  for: text('TIME', 'how long the game must run after its first picture, such as 90s or 5m (default 60s)'),
+  screenshot: text('FILE', 'write the last picture there, as a PNG'),
+  ...ONLY_CLUSTER,
+  relay: text('NAME', "the library's NestriRelay, if the namespace has several libraries"),
+  help,
+}
+
+export const RESULTS_OPTIONS = {
+  game: text('NAME', 'only the sessions of this game'),
+  output: text('FOLDER', 'where to write (default nestri-results)'),
+  ...NAMESPACE_OPTIONS,
+  relay: LIBRARY_RELAY,
   help,
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How `nestri close`, `open` and `invite` reach the portal: by a command in its pod. That takes the rights of
+// How `nestri close`, `open`, `invite` and `results` reach the portal: by a command in its pod. That takes the rights of
 // `kubectl exec deploy/nestri-portal -- host-link`, which already make somebody a host.
 
 import { text } from 'node:stream/consumers'
@@ -62,13 +62,14 @@ export async function askPortal<Answer>(
   relay: string | undefined,
   question: keyof typeof FAILURES,
   request: object,
+  failed: string = FAILURES[question],
 ): Promise<Answer> {
   const { kube, namespace } = connection
   const labelSelector = 'app.kubernetes.io/name=nestri-portal'
   const pods = await kube.client.list(resources.pods, { namespace, labelSelector, signal: connection.signal })
   const pod = choosePortal(pods, namespace, relay)
   const refuse = (problem: string): never => {
-    throw new ExitError(1, `${FAILURES[question]}: ${printable(problem)}`)
+    throw new ExitError(1, `${failed}: ${printable(problem)}`)
   }
   const signal = AbortSignal.any([connection.signal, AbortSignal.timeout(ANSWER_WITHIN_MS[question])])
   const command = ['node', PROGRAM_IN_IMAGE, question, JSON.stringify(request)]

@@ -1,21 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// How `nestri close`, `open` and `invite` reach the library: by the socket of `nestri host-link`, so with the same rights.
+// How `nestri close`, `open`, `invite` and `results` reach the library: by the socket of `nestri host-link`, so with the same rights.
 
 import { readConfig } from '@nestri/local/config'
+import type { LaunchConfig } from '@nestri/local/config'
 import { asServiceUser, sudoHint } from '@nestri/local/control/service-user'
 import { askAll, UNKNOWN_REQUEST } from '@nestri/local/control/socket'
 import type { Answers } from '@nestri/local/control/socket'
 import { ExitError, printable } from '@nestri/runtime'
 
 /**
- * Under sudo, this gives up root for the system service's user. The result throws an ExitError if no library answers.
+ * The result throws an ExitError if no library answers.
  * @param failure begins the message if the library refuses
+ * @param config by default, under sudo, this gives up root for the system service's user
  */
 export function libraryAsker<Q extends keyof Answers>(
   question: Q,
   failure: string,
+  config: LaunchConfig = asServiceUser(readConfig({ isQuiet: true })),
 ): (request: object) => Promise<Answers[Q]> {
-  const config = asServiceUser(readConfig({ isQuiet: true }))
   return async (request) => {
     const reply = (await askAll(config.dataFolder, question, request)).find(({ kind }) => kind === 'library')
     if (reply === undefined)

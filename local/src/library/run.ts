@@ -154,6 +154,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
     games: () => installs.games,
     gatewayAddress: () => moonlight?.address,
     people: data.people,
+    results: data.results,
     homes: data.homes,
     homeJobs: data.homeJobs,
     diskWarning: watchSpace([config.dataFolder, join(config.dataFolder, 'homes')], signal),
@@ -230,7 +231,7 @@ function backendOf(
   internet: Internet | undefined,
   catalog: Catalog,
   conditions: Conditions,
-): Omit<Backend, 'games' | 'people' | 'homes' | 'sessions' | 'rooms' | 'onChange'> {
+): Omit<Backend, 'games' | 'people' | 'results' | 'homes' | 'sessions' | 'rooms' | 'onChange'> {
   const { remote, lan } = host.input
   return {
     problems: () => [...conditions.all.filter(({ ok }) => !ok).map(({ message }) => message), ...catalog.problems],

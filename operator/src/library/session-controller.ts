@@ -27,6 +27,7 @@ import type { ReconcileResult } from '../kube/contract.ts'
 import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
 import { isOwnedBy, keyOf, keyText, resources } from '../kube/objects.ts'
+import type { ConfigMap, ResourceType, Secret } from '../kube/objects.ts'
 import { enforcementIn } from '../room/state/enforcement.ts'
 import { gameAccepted } from './game-controller.ts'
 import { withHomeClass } from './home-room.ts'
@@ -46,6 +47,8 @@ interface Pass extends LibraryOptions {
 
 export function createSessionController(options: LibraryOptions): Controller {
   const { relays, rooms, games, configMaps } = options.informers
+  /** The uids of the relays whose Secret for testers' records this process has applied. Those of 0.4.0 lack it. */
+  const withResults = new Set<string | undefined>()
   const controller = createController({
     ...options,
     name: 'library',
@@ -56,7 +59,13 @@ export function createSessionController(options: LibraryOptions): Controller {
       if (relay === undefined || relay.metadata.deletionTimestamp !== undefined) return undefined
       // Empty accounts must not take the place of those that a restore has yet to bring.
       if (awaitedByRelay(relay).length > 0) return undefined
-      return await reconcile({ ...options, relay, namespace: key.namespace, signal })
+      const pass = { ...options, relay, namespace: key.namespace, signal }
+      const result = await reconcile(pass)
+      if (relay.spec.portal !== undefined && !withResults.has(relay.metadata.uid)) {
+        await applyDocument(pass, resources.secrets, relayNames.portalResults)
+        withResults.add(relay.metadata.uid)
+      }
+      return result
     },
   })
   controller.watch(relays)
@@ -119,7 +128,8 @@ async function readWishes(pass: Pass): Promise<Wish[] | undefined> {
   const name = relayNames.portalSessions(relay.metadata.name)
   const stored = informers.configMaps.get({ namespace, name })
   if (stored === undefined) {
-    await applyDocuments(pass)
+    await applyDocument(pass, resources.secrets, relayNames.portalPeople)
+    await applyDocument(pass, resources.configMaps, relayNames.portalSessions)
     return undefined
   }
   const text = stored.data?.[PORTAL_FILES.sessions]
@@ -131,18 +141,16 @@ async function readWishes(pass: Pass): Promise<Wish[] | undefined> {
   }
 }
 
-/** They have no owner, so that the accounts outlive the relay and the chart. Data that is there stays. */
-async function applyDocuments({ client, relay, namespace, signal }: Pass): Promise<void> {
+/** It has no owner, so that the accounts outlive the relay and the chart. Data that is there stays. */
+async function applyDocument(
+  { client, relay, namespace, signal }: Pass,
+  type: ResourceType<Secret | ConfigMap>,
+  nameOf: (relay: string) => string,
+): Promise<void> {
   const { name } = relay.metadata
-  const common = { namespace, labels: { 'app.kubernetes.io/managed-by': MANAGED_BY, [LIBRARY_LABEL]: name } }
-  const people = { apiVersion: 'v1', kind: 'Secret', metadata: { ...common, name: relayNames.portalPeople(name) } }
-  const sessions = {
-    apiVersion: 'v1',
-    kind: 'ConfigMap',
-    metadata: { ...common, name: relayNames.portalSessions(name) },
-  }
-  await client.apply(resources.secrets, people, signal)
-  await client.apply(resources.configMaps, sessions, signal)
+  const labels = { 'app.kubernetes.io/managed-by': MANAGED_BY, [LIBRARY_LABEL]: name }
+  const metadata = { namespace, name: nameOf(name), labels }
+  await client.apply(type, { apiVersion: 'v1', kind: type.kind, metadata }, signal)
 }
 
 async function follow(pass: Pass, room: Room, wish: Wish | undefined): Promise<void> {

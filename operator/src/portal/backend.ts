@@ -72,6 +72,12 @@ export function clusterBackend(kube: Kube, { namespace, name }: ObjectKey, accep
       { namespace, name: relayNames.portalSessions(name) },
       PORTAL_FILES.sessions,
     ),
+    results: documentStore(
+      client,
+      resources.secrets,
+      { namespace, name: relayNames.portalResults(name) },
+      PORTAL_FILES.results,
+    ),
     rooms: () => new Map([...rooms.list()].map((room) => [room.metadata.name, statusOf(room)])),
     capacity: () => {
       const most = relay()?.spec.portal?.maxSessions ?? 0

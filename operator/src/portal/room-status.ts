@@ -53,7 +53,8 @@ const STEPS: Partial<Record<string, Exclude<Step, 'queue'>>> = {
 export function statusOf(room: Room): RoomStatus {
   const { gameImage, gameCrashes } = room.status ?? {}
   const build = buildName(gameImage ?? { reference: room.spec.storage.library.image ?? '' })
-  return { ...progressOf(room), ...(build && { build }), ...(gameCrashes?.count && { crashes: gameCrashes.count }) }
+  const crashes = gameCrashes?.count && { crashes: gameCrashes.count, crashOutput: gameCrashes.lastOutput ?? [] }
+  return { ...progressOf(room), ...(build && { build }), ...crashes }
 }
 
 /** The tag and the beginning of the digest, as far as the image has them. */

@@ -3,6 +3,7 @@
 // cluster. The portal shares the operator's image, but has its own pod and its own rights.
 
 import { Portal } from '@nestri/portal'
+import { makesLink } from '@nestri/portal/invites'
 import type { InviteRequest } from '@nestri/portal/invites'
 import { createSigner, RelayRefusal } from '@nestri/room'
 import type { Sign } from '@nestri/room'
@@ -135,10 +136,9 @@ function commandsOf(
     invite: async (text) => {
       const request = JSON.parse(text) as InviteRequest
       // A link would lead nowhere before a relay serves the library, but a revocation must not wait for that.
-      const isRevocation = request.action === 'revoke-test-link'
-      if (isRevocation) await until(() => portal.isStarted, START_WITHIN_MS)
-      else await until(() => portal.relays.openCount > 0, RELAY_KEY_WITHIN_MS)
-      return await portal.invite(request, isRevocation ? '' : address())
+      if (makesLink(request)) await until(() => portal.relays.openCount > 0, RELAY_KEY_WITHIN_MS)
+      else await until(() => portal.isStarted, START_WITHIN_MS)
+      return await portal.invite(request, makesLink(request) ? address() : '')
     },
   }
 }

@@ -5,7 +5,7 @@
 import type { Removal } from '@nestri/protocol/library'
 import { deviceId, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
-import type { Accounts, Device, Person, State, TestLink } from './documents.ts'
+import type { Accounts, Device, Person, State, TestLink, TestToken } from './documents.ts'
 
 /** A person, or only one of their devices. */
 export interface Creator {
@@ -44,7 +44,7 @@ export function previewRemoval({ accounts, play }: State, creator: Creator, nowM
       ({ hash, phone, device = '' }) => (hash ?? phone) !== undefined && (endsWhole || ids.has(device)),
     )
   })
-  const testLinks = testLinksOf(accounts, creator).length
+  const [testLinks, testTokens] = [testLinksOf(accounts, creator).length, testTokensOf(accounts, creator).length]
   return {
     devices: devices
       .filter(({ device }) => device.hash !== creator.device?.hash && isValid(device, nowMs))
@@ -54,11 +54,12 @@ export function previewRemoval({ accounts, play }: State, creator: Creator, nowM
       .map(({ name }) => name),
     guestLinks: guestLinks.length + accounts.people.filter(({ party }) => ids.has(party?.device ?? '')).length,
     ...(testLinks > 0 && { testLinks }),
+    ...(testTokens > 0 && { testTokens }),
   }
 }
 
 /**
- * Signs out the device, or all devices of the person, with their unused invites, their links for testers, and the devices
+ * Signs out the device, or all devices of the person, with their unused invites, their links and tokens for playtests, and the devices
  * that they admitted as that person or as a host. Invited players stay. `decide` then drops the guest links.
  */
 export function revoke(accounts: Accounts, creator: Creator): void {
@@ -89,6 +90,12 @@ export function revokeAtDemotion(accounts: Accounts, person: Person): void {
 function revokeInvites(accounts: Accounts, creator: Creator): void {
   for (const person of invitedBy(accounts, creator)) delete person.invite
   for (const link of testLinksOf(accounts, creator)) link.ended = 'revoked'
+  for (const token of testTokensOf(accounts, creator))
+    accounts.testTokens?.splice(accounts.testTokens.indexOf(token), 1)
+}
+
+function testTokensOf({ testTokens = [] }: Accounts, creator: Creator): TestToken[] {
+  return testTokens.filter(({ creators }) => creators.includes(keyOf(creator)))
 }
 
 function testLinksOf({ testLinks = [] }: Accounts, creator: Creator): TestLink[] {

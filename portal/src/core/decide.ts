@@ -10,10 +10,10 @@ import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
 import { editOf } from './games.ts'
 import { followPlayers } from './group.ts'
-import { abandonedAtMs, followWanted, isInstaller, untouchedAtMs } from './idle.ts'
+import { abandonedAtMs, followFirstVideo, followWanted, isInstaller, triesInVain, untouchedAtMs } from './idle.ts'
 import { count, countedUntilMs, leftMs } from './minutes.ts'
 import { closeParties } from './party.ts'
-import { followPause, pauseLimitMs } from './pauses.ts'
+import { followPause, isAbsent, pauseLimitMs } from './pauses.ts'
 import { homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
 import { applyVideoRules } from './session-video.ts'
@@ -34,7 +34,7 @@ export function decide(state: State, facts: Facts): void {
   const { accounts, play } = state
   const people = new Map(accounts.people.map((person) => [person.handle, person]))
   followPlayingAlong(state, facts)
-  closeParties(accounts, facts.nowMs)
+  closeParties(accounts, facts)
   // Handle queued sessions first. Idle sessions end sooner while somebody waits, so a queued session that ends now must
   // be gone before the running ones are checked.
   for (const session of [...play.queue, ...play.sessions]) {
@@ -47,7 +47,7 @@ export function decide(state: State, facts: Facts): void {
   // An ended session keeps its place while its room exists, or while its stored wish could still create the room.
   const closing = play.closing.filter(({ room }) => facts.rooms.has(room) || facts.isWishStored(room))
   if (closing.length < play.closing.length) play.closing = closing
-  closeTestLinks(state, facts.nowMs)
+  closeTestLinks(state, facts)
   startUnattended(state, facts)
   startQueued(state, facts)
 }
@@ -68,7 +68,8 @@ function reasonToEnd({ accounts, play }: State, owner: Person, session: Session,
     return { reason: 'host', detail: `Maintenance: ${closed.message}`, isMaintenance: true }
   if (leftMs(accounts.limits, owner, session, nowMs) <= 0 && !isInstaller(session, facts)) return { reason: 'time' }
   if (nowMs >= untouchedAtMs(session, facts)) return { reason: 'untouched' }
-  return nowMs >= abandonedAtMs({ accounts, play }, session, facts) ? { reason: 'idle' } : undefined
+  if (!followFirstVideo(session, facts) && nowMs < abandonedAtMs({ accounts, play }, session, facts)) return undefined
+  return { reason: 'idle', ...(triesInVain(session, facts) && { isUnreachable: true }) }
 }
 
 function mayPlay(accounts: Accounts, owner: Person, session: Session, facts: Facts): boolean {
@@ -101,6 +102,7 @@ function updateSession(state: State, owner: Person, session: Session, facts: Fac
   followGpu(session, status)
   if (status?.step === 'ready' && session.readyAt === undefined) {
     session.readyAt = nowMs
+    if (isAbsent(session, facts)) session.pausedAt = nowMs
     if (!isInstaller(session, facts))
       owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT_GAMES)
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The two documents that hold everything the portal stores. Secrets appear only as SHA-256 hashes. Times are Unix ms.
+// The two documents that hold everything the portal stores. Secrets appear only as SHA-256 hashes, except that of an
+// open link for testers with a name. Times are Unix ms.
 
 import { NestriError } from '@nestri/protocol'
 import {
@@ -13,6 +14,7 @@ import {
   savesLimits,
   ownLimits,
   personRole,
+  TEST_ENDS,
   videoRules,
   wish,
 } from '@nestri/protocol/library'
@@ -68,6 +70,9 @@ const person = v.object({
 const testLink = v.object({
   id: v.string(),
   hash,
+  name: v.exactOptional(v.string()),
+  /** Kept while a link with a name is open, because asking for that name again returns it. */
+  secret: v.exactOptional(v.string()),
   game: v.string(),
   title: v.string(),
   creators,
@@ -80,10 +85,13 @@ const testLink = v.object({
   /** By handle: their number from 1, their playing time, and how their last session ended. Emptied after the end. */
   testers: v.record(
     v.string(),
-    v.object({ number: v.number(), ms: v.number(), end: v.exactOptional(v.picklist(END_REASONS)) }),
+    v.object({ number: v.number(), ms: v.number(), how: v.exactOptional(v.picklist(TEST_ENDS)) }),
   ),
   builds: v.array(v.object({ name: v.string(), visits: v.number(), ms: v.number(), crashes: v.number() })),
 })
+
+/** See testers/tokens.ts. */
+const testToken = v.object({ id: v.string(), hash, name: v.string(), createdAt: v.number(), creators: names })
 
 export const accountsDocument = v.object({
   version: v.literal(1),
@@ -121,6 +129,7 @@ export const accountsDocument = v.object({
   groupsTrustedWith: v.exactOptional(v.string()),
   /** The oldest first. */
   testLinks: v.exactOptional(v.array(testLink)),
+  testTokens: v.exactOptional(v.array(testToken)),
   /** See restore/losses.ts. It is complete from `sinceMs` on, and 0 stands for the library's first start. */
   losses: v.exactOptional(v.object({ sinceMs: v.number(), keys: names })),
 })
@@ -162,7 +171,7 @@ const session = v.object({
   askedAt: v.number(),
   startedAt: v.exactOptional(v.number()),
   readyAt: v.exactOptional(v.number()),
-  /** Set while the game is paused. */
+  /** Set while the game is paused, or no video reaches its tester. */
   pausedAt: v.exactOptional(v.number()),
   /** The end of the last pause, and the length of all that have ended. */
   resumedAt: v.exactOptional(v.number()),
@@ -185,6 +194,8 @@ const session = v.object({
       link: v.string(),
       number: v.number(),
       earlierMs: v.number(),
+      /** Since when their page tries to get its first video. */
+      waitingSince: v.exactOptional(v.number()),
       /** What the link's statistics have of this session. */
       counted: v.exactOptional(v.object({ build: v.string(), crashes: v.number() })),
     }),
@@ -212,6 +223,7 @@ export const sessionsDocument = v.object({
 export type Device = v.InferOutput<typeof device>
 export type Person = v.InferOutput<typeof person>
 export type TestLink = v.InferOutput<typeof testLink>
+export type TestToken = v.InferOutput<typeof testToken>
 export type Visitor = v.InferOutput<typeof visitor>
 export type Session = v.InferOutput<typeof session>
 export type Accounts = v.InferOutput<typeof accountsDocument>

@@ -2,7 +2,7 @@
 // What the core knows besides its documents. Its functions change a draft of the state, and do no I/O.
 
 import { NestriError } from '@nestri/protocol'
-import type { EndReason, SessionUsage } from '@nestri/protocol/library'
+import type { EndReason, SessionUsage, TestEnd, TestResult } from '@nestri/protocol/library'
 import type { Game, RoomStatus } from '../backend.ts'
 
 export const MINUTE_MS = 60_000
@@ -10,6 +10,8 @@ export const DAY_MS = 24 * 60 * MINUTE_MS
 
 export interface Facts {
   nowMs: number
+  /** False for some minutes after a start or a jump of the clock, which may then be wrong. Nothing expires for good. */
+  isClockSettled: boolean
   random: (bytes: number) => Buffer
   /** With the host's edits, sorted by title. */
   games: ReadonlyMap<string, Game>
@@ -21,6 +23,10 @@ export interface Facts {
   pageSeenMs: (person: string) => number
   passSeenMs: (id: string) => number
   isPassConnected: (id: string) => boolean
+  /** Whether video reaches a pass. Undefined = no relay reports at the moment. */
+  hasVideo: (id: string) => boolean | undefined
+  /** When video last reached a pass. Infinity = now. */
+  videoSeenMs: (id: string) => number
   /** When a room last got input. Undefined = nothing reports it at the moment. */
   lastInputMs: (room: string) => number | undefined
   /** Whether a room's game is paused. Undefined = nothing reports it at the moment. */
@@ -52,9 +58,24 @@ export interface End {
   output?: string[]
   /** The library was closed, and `detail` has the host's message. */
   isMaintenance?: true
+  /** A tester's page has tried in vain to get video. */
+  isUnreachable?: true
 }
 
-export type EndEvent = { type: 'end'; person: string; game: string; usage: SessionUsage } & End
+/** What the state knows of a tester's session. `handle` stands for the tester. */
+export type TestProgress = Pick<
+  TestResult,
+  'session' | 'game' | 'build' | 'link' | 'linkName' | 'tester' | 'startedUnixMs' | 'playedSeconds' | 'crashes'
+> & { handle: string; output?: readonly string[] }
+
+export interface EndEvent extends End {
+  type: 'end'
+  person: string
+  game: string
+  usage: SessionUsage
+  /** Set for a tester's session that has left the queue. */
+  test?: TestProgress & { end: TestEnd }
+}
 export type SessionEvent = { type: 'start'; person: string; game: string; waitedMs: number } | EndEvent
 
 /** 128 bits by default. */

@@ -5,7 +5,7 @@ import { UNTOUCHED_GRACE_MS, UNTOUCHED_MS } from '@nestri/protocol/library'
 import type { Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { Facts } from './facts.ts'
-import { pauseLimitMs } from './pauses.ts'
+import { isAbsent, isGamePaused, pauseLimitMs } from './pauses.ts'
 import { maxSessions, waitsForGpu } from './sessions.ts'
 import { isInTheWay, yieldsTo } from './shortages.ts'
 
@@ -13,6 +13,10 @@ import { isInTheWay, yieldsTo } from './shortages.ts'
 const AWAY_MS = { alone: 5 * MINUTE_MS, contended: 2 * MINUTE_MS }
 /** Later than a client's own limit, so that a client that asks its player comes first. */
 const NO_INPUT_MS = UNTOUCHED_MS + UNTOUCHED_GRACE_MS + 2 * MINUTE_MS
+/** A tester whose page gets no first video gives the place up after this. */
+const UNREACHABLE_MS = MINUTE_MS
+/** A page that tries again is back within this time. */
+const RETRY_GAP_MS = 20_000
 /** A large game takes hours to install, and all of that is lost if its session ends. */
 const INSTALLER_MS = 4 * 60 * MINUTE_MS
 
@@ -26,15 +30,19 @@ export function isInstaller({ game }: Session, { games }: Facts): boolean {
  * until somebody waits, and then get as long as an owner would.
  */
 export function abandonedAtMs(state: State, session: Session, facts: Facts): number {
-  const { askedAt, readyAt, pausedAt, resumedAt = 0, wantedAt = facts.nowMs } = session
+  const { askedAt, readyAt, pass, resumedAt = 0, wantedAt = facts.nowMs } = session
   if (isInstaller(session, facts))
     return Math.max(session.startedAt ?? askedAt, facts.lastInputMs(session.room) ?? 0) + INSTALLER_MS
   const isContended = isWanted(state, session, facts)
   const visitedMs = Math.min(visitorsSeenMs(session, facts), isContended ? wantedAt : Infinity)
+  // An absent tester pays no minutes, so a connection without video must not hold the place.
+  const ownerSeenMs = isAbsent(session, facts) ? facts.videoSeenMs(pass) : facts.passSeenMs(pass)
   const seenMs =
     readyAt === undefined
       ? Math.max(askedAt, facts.pageSeenMs(session.person))
-      : Math.max(readyAt, facts.passSeenMs(session.pass), visitedMs)
+      : Math.max(readyAt, ownerSeenMs, visitedMs)
+  const isOnlyAbsent = isAbsent(session, facts) && !isGamePaused(session, facts)
+  const pausedAt = isOnlyAbsent ? undefined : session.pausedAt
   let sinceMs = seenMs
   if (pausedAt !== undefined) {
     // A hidden page stays connected, so its pass says nothing. But without a report, the owner may be back.
@@ -44,6 +52,20 @@ export function abandonedAtMs(state: State, session: Session, facts: Facts): num
     isContended ? Math.min(seenMs, sinceMs) + AWAY_MS.contended : Infinity,
     Math.max(sinceMs, resumedAt) + (pausedAt === undefined ? AWAY_MS.alone : pauseLimitMs(session, facts)),
   )
+}
+
+/** Whether a tester's page is in the room, or keeps coming back, and gets no video. */
+export function triesInVain(session: Session, facts: Facts): boolean {
+  return isAbsent(session, facts) && facts.nowMs - facts.passSeenMs(session.pass) < RETRY_GAP_MS
+}
+
+/** Notes since when a tester's page tries to get its first video, and returns whether that is too long. */
+export function followFirstVideo(session: Session, facts: Facts): boolean {
+  const { test, readyAt, pausedAt } = session
+  if (test === undefined || facts.hasVideo(session.pass) === undefined) return false
+  if (readyAt === undefined || pausedAt !== readyAt || !triesInVain(session, facts)) delete test.waitingSince
+  else if (facts.isPassConnected(session.pass)) test.waitingSince ??= facts.nowMs
+  return facts.nowMs - (test.waitingSince ?? Infinity) >= UNREACHABLE_MS
 }
 
 /** When the session ends unless it gets input; Infinity while it is paused, and for an installer. */

@@ -53,8 +53,11 @@ export function newPartyLink(
 }
 
 /** Forgets links that have ended, so that neither a clock that is set back nor a device that signs in again revives one. */
-export function closeParties({ people }: Accounts, nowMs: number): void {
-  for (const person of people) if (person.party !== undefined && !openParty(person, nowMs)) delete person.party
+export function closeParties({ people }: Accounts, { nowMs, isClockSettled }: Facts): void {
+  for (const person of people) {
+    const isFinal = isClockSettled || nowMs < (person.party?.until ?? 0)
+    if (person.party !== undefined && isFinal && !openParty(person, nowMs)) delete person.party
+  }
 }
 
 /**

@@ -11,8 +11,8 @@ import { isForHosts, problemFor } from './games.ts'
 import { carryGroup } from './group.ts'
 import { count, countedUntilMs, leftTodayMs } from './minutes.ts'
 import { findPerson, maySee } from './people.ts'
-import { countTest } from './test-links.ts'
-import { usageOf } from './usage.ts'
+import { countedTestUntilMs, countTest, testEndOf } from './test-links.ts'
+import { testProgress, usageOf } from './usage.ts'
 
 const MAX_ENDED = 100
 const MAX_DETAIL_CHARS = 400
@@ -132,22 +132,25 @@ export function endSession({ accounts, play }: State, session: Session, end: End
   const { person, game, title, room, usesHostHome, readyAt, test } = session
   const owner = findPerson(accounts, person)
   let endMs = facts.nowMs
-  if (owner !== undefined && readyAt !== undefined) {
+  if (readyAt !== undefined) {
     // A room that ended while the portal was down may have ended long ago.
     const hasEnded = (facts.rooms.get(room)?.step ?? 'ended') === 'ended'
     const deadlineMs = end.reason === 'time' ? readyAt + session.seconds * 1_000 : 0
-    const latestMs = hasEnded ? Math.max(deadlineMs, countedUntilMs(owner, readyAt) + 2 * MINUTE_MS) : Infinity
-    endMs = Math.min(endMs, latestMs)
-    count(accounts.limits, owner, session, endMs)
+    const countedMs = owner === undefined ? countedTestUntilMs(accounts, session) : countedUntilMs(owner, readyAt)
+    if (hasEnded) endMs = Math.min(endMs, Math.max(deadlineMs, countedMs + 2 * MINUTE_MS))
+    if (owner !== undefined) count(accounts.limits, owner, session, endMs)
   }
-  countTest(accounts, session, facts, end.reason)
+  const how = testEndOf(accounts, session, end, facts)
+  const progress = testProgress(accounts, session, { ...facts, nowMs: endMs })
+  countTest(accounts, session, { ...facts, nowMs: endMs }, how)
   if (session.startedAt !== undefined) play.closing.push({ person, room, usesHostHome, ...(test && { test }) })
   play.sessions = play.sessions.filter((other) => other.room !== room)
   play.queue = play.queue.filter((other) => other.room !== room)
   const detail = detailFor(owner, end)
   if (end.reason !== 'left' && test === undefined)
     play.ended = [...play.ended, { person, title, reason: end.reason, ...detail }].slice(-MAX_ENDED)
-  facts.report({ ...end, type: 'end', person, game, usage: usageOf(session, endMs) })
+  const ofTest = progress && { test: { ...progress, end: how } }
+  facts.report({ ...end, type: 'end', person, game, usage: usageOf(session, endMs, ofTest?.test), ...ofTest })
 }
 
 function detailFor(owner: Person | undefined, { detail, isMaintenance }: End): { detail?: string } {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes the time in which the machine slept out of everybody's minutes.
+// Keeps everybody's minutes right when the machine sleeps or its clock jumps.
 
 import type { State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
@@ -8,6 +8,23 @@ import { sessionOf } from './sessions.ts'
 
 /** A running portal decides once a second. After a longer gap than this, its machine has slept or its clock has jumped. */
 export const MIN_SLEEP_MS: number = 2 * MINUTE_MS
+
+/** A clock that goes back by more than this was set. */
+export const MIN_STEP_BACK_MS = 2_000
+/** A wrong clock is usually corrected within this time. */
+export const CLOCK_SETTLES_MS: number = 10 * MINUTE_MS
+
+const SESSION_TIMES = ['askedAt', 'startedAt', 'readyAt', 'pausedAt', 'resumedAt', 'wantedAt'] as const
+
+/** Moves the times of all sessions along with a clock that was set back by `ms`. */
+export function stepBack({ accounts, play }: State, ms: number): void {
+  for (const session of [...play.sessions, ...play.queue])
+    for (const name of SESSION_TIMES) if (session[name] !== undefined) session[name] -= ms
+  for (const person of accounts.people) {
+    if (person.playsAlongSince !== undefined) person.playsAlongSince -= ms
+    if (person.played !== undefined) person.played.until -= ms
+  }
+}
 
 /** Counts play up to `fromMs`, and lets the count go on from `untilMs`. */
 export function skipSleep({ accounts, play }: State, fromMs: number, untilMs: number): void {

@@ -3,11 +3,11 @@
 
 import { hash } from 'node:crypto'
 import { NestriError } from '@nestri/protocol'
-import type { CommandBody, CommandResult, EndReason, TestLinkView } from '@nestri/protocol/library'
+import type { CommandBody, CommandResult, TestEnd, TestLinkView } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
 import type { Accounts, Person, Session, State, TestLink } from './documents.ts'
 import { MINUTE_MS, newPassId, newSecret, refusal } from './facts.ts'
-import type { Facts } from './facts.ts'
+import type { End, Facts } from './facts.ts'
 import { isSandboxed } from './games.ts'
 import { audienceOf, findPerson } from './people.ts'
 
@@ -40,7 +40,7 @@ export function runningTestObstacle(accounts: Accounts, id: string, { games }: F
  */
 export function addTestLink(
   accounts: Accounts,
-  { game, validMinutes, ...limits }: CommandBody<'add-test-link'>,
+  { game, name, validMinutes, ...limits }: CommandBody<'add-test-link'>,
   facts: Facts,
   creators?: string[],
 ): CommandResult<'add-test-link'> {
@@ -48,6 +48,8 @@ export function addTestLink(
   if (obstacle !== undefined) throw refusal(`testers cannot play ${game}: ${obstacle}`)
   const links = (accounts.testLinks ??= [])
   const open = links.filter((link) => isOpen(link, facts.nowMs))
+  const same = open.find((link) => link.game === game && link.name === name)
+  if (same?.secret !== undefined) return { id: same.id, secret: same.secret, expiresUnixMs: same.until, isNew: false }
   if (open.length >= MAX_LINKS) throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_LINKS} links for testers` })
   if (open.reduce((sum, link) => sum + link.limits.visitors, limits.visitors) > MAX_VISITORS_OF_OPEN_LINKS)
     throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_VISITORS_OF_OPEN_LINKS} visitors for all open links` })
@@ -59,6 +61,7 @@ export function addTestLink(
   links.push({
     id,
     hash: hashOf(secret),
+    ...(name !== undefined && { name, secret }),
     game,
     title: facts.games.get(game)?.title ?? game,
     ...(creators && { creators }),
@@ -68,22 +71,29 @@ export function addTestLink(
     testers: {},
     builds: [],
   })
-  return { id, secret, expiresUnixMs: until }
+  return { id, secret, expiresUnixMs: until, isNew: true }
 }
 
 /** `decide` then ends the link's sessions. Returns its game. */
-export function revokeTestLink({ testLinks = [] }: Accounts, isMeant: (link: TestLink) => boolean): string {
-  const link = testLinks.find(isMeant)
+export function revokeTestLink({ testLinks = [] }: Accounts, id: string): string {
+  const link = testLinks.find((one) => one.id === id)
   if (link === undefined) throw refusal('there is no such link for testers')
   link.ended ??= 'revoked'
   return link.game
 }
 
 /** @throws {NestriError} ERR_TEST_LINK */
-export function openLinkOf({ testLinks = [] }: Accounts, secret: string, nowMs: number): TestLink {
+export function unrevokedLinkOf({ testLinks = [] }: Accounts, secret: string): TestLink {
   const wanted = hashOf(secret)
   const link = testLinks.find((one) => one.hash === wanted)
-  if (link === undefined || !isOpen(link, nowMs)) throw new NestriError('ERR_TEST_LINK')
+  if (link === undefined || link.ended === 'revoked') throw new NestriError('ERR_TEST_LINK')
+  return link
+}
+
+/** @throws {NestriError} ERR_TEST_LINK */
+export function openLinkOf(accounts: Accounts, secret: string, nowMs: number): TestLink {
+  const link = unrevokedLinkOf(accounts, secret)
+  if (!isOpen(link, nowMs)) throw new NestriError('ERR_TEST_LINK')
   return link
 }
 
@@ -112,16 +122,43 @@ export function testerName({ number }: { number: number }): string {
   return `Tester ${number}`
 }
 
+/** How a session's end reads for a tester. */
+export function testEndOf(accounts: Accounts, session: Session, end: End, facts: Facts): TestEnd {
+  const link = linkOf(accounts, session)
+  switch (end.reason) {
+    case 'idle':
+      return end.isUnreachable ? 'unreachable' : 'idle'
+    case 'time':
+      return link !== undefined && isOpen(link, facts.nowMs) ? 'time' : 'expired'
+    case 'host':
+      return end.isMaintenance ? 'closed' : 'host'
+    case 'removed':
+      return link === undefined || link.ended === 'revoked' ? 'revoked' : 'unavailable'
+    case 'failed':
+      if (session.readyAt === undefined) return 'not-started'
+      return (facts.rooms.get(session.room)?.crashes ?? 0) > 0 ? 'crashed' : 'interrupted'
+    default:
+      return end.reason
+  }
+}
+
+/** The moment up to which the link has counted a tester's session. Infinity if it counts none. */
+export function countedTestUntilMs(accounts: Accounts, session: Session): number {
+  const { test, readyAt = Infinity, pausedMs = 0 } = session
+  const ms = linkOf(accounts, session)?.testers[session.person]?.ms ?? Infinity
+  return readyAt + pausedMs + ms - (test?.earlierMs ?? 0)
+}
+
 /**
  * Adds a tester's session to their minutes and to its build's statistics. Repeating it adds nothing twice. Before the end,
  * it counts only whole minutes, so that the accounts are not written every second.
  */
-export function countTest(accounts: Accounts, session: Session, facts: Facts, end?: EndReason): void {
+export function countTest(accounts: Accounts, session: Session, facts: Facts, end?: TestEnd): void {
   const { test, readyAt } = session
   const link = linkOf(accounts, session)
   const tester = link?.testers[session.person]
   if (test === undefined || link === undefined || tester === undefined) return
-  if (end !== undefined) tester.end = end
+  if (end !== undefined) tester.how = end
   const { build: name = '', crashes = 0 } = facts.rooms.get(session.room) ?? {}
   if (readyAt === undefined && crashes === 0) return
   const isNew = test.counted === undefined
@@ -153,23 +190,33 @@ function buildOf({ builds }: TestLink, name: string): TestLink['builds'][number]
 }
 
 /** Marks links as expired, and forgets the visitors of ended ones. Call it after their sessions have ended. */
-export function closeTestLinks({ accounts }: State, nowMs: number): void {
+export function closeTestLinks({ accounts }: State, { nowMs, isClockSettled }: Facts): void {
   for (const link of accounts.testLinks ?? []) {
-    if (isOpen(link, nowMs)) continue
+    if (isOpen(link, nowMs) || (link.ended === undefined && !isClockSettled)) continue
     link.ended ??= 'expired'
+    delete link.secret
     if (Object.keys(link.testers).length > 0) link.testers = {}
   }
 }
 
-export function testLinkViews(accounts: Accounts, facts: Facts): TestLinkView[] {
-  return (accounts.testLinks ?? []).toReversed().map(({ id, game, title, ended, until, limits, visitors, builds }) => {
-    const problem = ended === undefined ? testObstacle(accounts, game, facts) : undefined
+/**
+ * The newest first.
+ * @param maxSessions the library's own limit
+ */
+export function testLinkViews(accounts: Accounts, facts: Facts, maxSessions: number): TestLinkView[] {
+  return (accounts.testLinks ?? []).toReversed().map((link) => {
+    const { id, name = '', game, title, ended, until, limits, visitors, builds } = link
+    const state = isOpen(link, facts.nowMs) ? 'open' : (ended ?? 'expired')
+    const problem = state === 'open' ? testObstacle(accounts, game, facts) : undefined
     return {
       id,
+      name,
+      game,
       title: facts.games.get(game)?.title ?? title,
-      state: ended ?? 'open',
+      state,
       expiresUnixMs: until,
       limits,
+      sessionsAtOnce: Math.min(limits.sessions, maxSessions),
       visitors,
       ...(problem !== undefined && { problem }),
       builds: builds.toReversed().map(({ ms, ...build }) => ({ ...build, minutes: Math.round(ms / MINUTE_MS) })),

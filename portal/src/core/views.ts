@@ -21,6 +21,7 @@ import type { Facts } from './facts.ts'
 import { mustWait } from './group.ts'
 import { abandonedAtMs, isWanted, untouchedAtMs } from './idle.ts'
 import { leftMs, leftTodayMs, playedTodayMs } from './minutes.ts'
+import { isAbsent, isGamePaused } from './pauses.ts'
 import { findPerson, maySee } from './people.ts'
 import { showingDevice } from './phones.ts'
 import { maxSessions, sessionOf } from './sessions.ts'
@@ -89,7 +90,7 @@ export function sessionView(state: State, session: Session, facts: Facts): Sessi
     sinceUnixMs: session.readyAt ?? session.askedAt,
     ...(endsUnixMs < Infinity && { endsUnixMs }),
     ...(isWanted(state, session, facts) && { isWanted: true }),
-    ...(session.pausedAt !== undefined && { isPaused: true }),
+    ...stoppedOf(session, facts),
     ...(pauseSeconds !== undefined && { pauseSeconds }),
     ...endingOf(state, session, facts),
     ...(codec && { codec }),
@@ -98,6 +99,13 @@ export function sessionView(state: State, session: Session, facts: Facts): Sessi
     ...(shownOn && { shownOn }),
     ...(screen && { screen }),
     ...peopleOf(state.accounts, session, facts),
+  }
+}
+
+function stoppedOf(session: Session, facts: Facts): Pick<SessionView, 'isPaused' | 'isAbsent'> {
+  return {
+    ...(isGamePaused(session, facts) && { isPaused: true }),
+    ...(session.readyAt !== undefined && isAbsent(session, facts) && { isAbsent: true }),
   }
 }
 
@@ -162,8 +170,7 @@ function progressOf(
       ...(latestUnixMs !== undefined && { latestUnixMs }),
     }
   }
-  if (closing.some(({ person }) => person === session.person))
-    return { step: 'queue', detail: 'Your last game is still saving.' }
+  if (closing.some(({ person }) => person === session.person)) return { step: 'queue', detail: closingText(session) }
   if (facts.games.get(session.game)?.home.of === 'host' && sessions.some(({ usesHostHome }) => usesHostHome))
     return { step: 'queue', position, detail: "One person at a time can play from the host's own games." }
   // Members may still go ahead of a tester, so no time can be promised.
@@ -171,6 +178,10 @@ function progressOf(
   const ends = sessions.map((one) => endMs(state, one, facts)).sort((a, b) => a - b)
   const latestUnixMs = ends[sessions.length - maxSessions(state, facts) + position - 1] ?? Infinity
   return { step: 'queue', position, ...(latestUnixMs < Infinity && { latestUnixMs }) }
+}
+
+function closingText({ test }: Session): string {
+  return `Your last game is still ${test === undefined ? 'saving' : 'closing'}.`
 }
 
 function endMs({ accounts }: State, session: Session, { nowMs }: Facts): number {

@@ -8,6 +8,7 @@ import { expiry } from '@nestri/room'
 import type { Logger } from '@nestri/runtime'
 import type { Backend } from '../backend.ts'
 import type { Admission } from '../core/admissions.ts'
+import { creatorsOf } from '../core/creators.ts'
 import { callerOf, isHost } from '../core/devices.ts'
 import type { Caller } from '../core/devices.ts'
 import { lock } from '../core/pins.ts'
@@ -21,6 +22,8 @@ import type { Change, Library } from '../state/library.ts'
 import type { PortalMetrics } from '../state/metrics.ts'
 import type { Turns } from '../state/turns.ts'
 import type { Warnings } from '../state/warnings.ts'
+import type { Results } from '../testers/results.ts'
+import { findToken, TOKEN_PREFIX, tokenCreators } from '../testers/tokens.ts'
 import type { Exchange } from './exchange.ts'
 import type { Rates } from './rates.ts'
 import { needsSignIn } from './route-table.ts'
@@ -41,6 +44,7 @@ export interface Services {
   savesJobs: SavesJobs
   /** The testers whose Play is being stored. */
   testerTurns: Turns
+  results: Results
   oidc: Oidc | undefined
   now: () => number
   log: Logger
@@ -84,9 +88,27 @@ export function authorize(context: Context): SignedIn {
   if (caller.person.role === 'waiting') throw new NestriError('ERR_NOT_ADMITTED')
   if (kind !== 'player' && caller.device.by === 'code')
     throw new NestriError('ERR_NOT_ALLOWED', { detail: 'a device that signed in by code can only play' })
-  if (kind === 'host' && !isHost(caller))
+  if ((kind === 'host' || kind === 'playtest') && !isHost(caller))
     throw new NestriError('ERR_NOT_ALLOWED', { detail: 'only a host can do this' })
   return caller
+}
+
+/** Whether the request brings a token for playtests to a route that takes one. It then counts instead of any cookie. */
+export function hasPlaytestToken({ route, exchange }: Context): boolean {
+  return route.caller === 'playtest' && exchange.bearer.startsWith(TOKEN_PREFIX)
+}
+
+/**
+ * Admits a host or a token for playtests. Returns the record for what the caller creates, as in creators.ts.
+ * @throws {NestriError} ERR_PLAYTEST_TOKEN, or what `authorize` throws
+ */
+export function authorizePlaytest(context: Context): string[] {
+  const { library, exchange, rates } = context
+  const { accounts } = library.state
+  if (!hasPlaytestToken(context)) return creatorsOf(accounts, authorize(context))
+  const token = rates.guess('wrong links', networkOf(exchange.address), () => findToken(accounts, exchange.bearer))
+  exchange.actor = `token:${token.name}`
+  return tokenCreators(token)
 }
 
 /** Changes the state: at once if the route works from memory, else once the change is stored. */

@@ -42,10 +42,15 @@ export class Exchange {
     return deviceName(this.request.headers['user-agent'] ?? '')
   }
 
+  /** Of the header Authorization; empty without one. */
+  get bearer(): string {
+    return /^Bearer (\S+)$/i.exec(this.request.headers.authorization ?? '')?.[1] ?? ''
+  }
+
   /** The tokens of everybody on this device, the current person's first. */
   get tokens(): string[] {
     // A proxy in front may add a bearer token of its own, so the cookie counts first.
-    const text = this.cookie('nestri') || (/^Bearer (\S+)$/i.exec(this.request.headers.authorization ?? '')?.[1] ?? '')
+    const text = this.cookie('nestri') || this.bearer
     return text.split('.', MAX_TOKENS).filter((token) => /^[\w-]{43}$/.test(token))
   }
 

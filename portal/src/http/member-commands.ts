@@ -22,18 +22,25 @@ import { removePin, setPin } from '../core/pins.ts'
 import { hasMinutes } from '../core/playing-along.ts'
 import { dismiss, endSession, isRepeated, play, sessionOf } from '../core/sessions.ts'
 import type { PlayRequest } from '../core/sessions.ts'
-import { addTestLink, revokeTestLink } from '../core/test-links.ts'
 import { addGuestLink, answer, ask, removeVisitor, setOpen, visibleSession } from '../core/visitors.ts'
+import { addToken, revokeToken } from '../testers/tokens.ts'
 import { applyChange, authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
 import type { CoverCommand } from './cover-commands.ts'
 import { storeCover } from './covers.ts'
+import type { PlaytestCommand } from './playtest-commands.ts'
 import type { ProgramCommand } from './program-commands.ts'
 import type { TesterCommand } from './tester-commands.ts'
 
 export type MemberCommand = Exclude<
   Command,
-  keyof typeof publicCommands | SavesCommand | PairingCommand | ProgramCommand | CoverCommand | TesterCommand
+  | keyof typeof publicCommands
+  | SavesCommand
+  | PairingCommand
+  | ProgramCommand
+  | CoverCommand
+  | TesterCommand
+  | PlaytestCommand
 >
 
 interface Change extends Context, Caller {
@@ -215,11 +222,11 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     target: person,
     result: invite(personOf(change.state.accounts, person), change.facts, creators(change)),
   }),
-  'add-test-link': (body, change) => ({
-    target: describe(body),
-    result: addTestLink(change.state.accounts, body, change.facts, creators(change)),
+  'add-test-token': ({ name }, change) => ({
+    target: name,
+    result: addToken(change.state.accounts, name, change.facts, creators(change)),
   }),
-  'revoke-test-link': ({ id }, { state }) => ({ target: revokeTestLink(state.accounts, (link) => link.id === id) }),
+  'revoke-test-token': ({ id }, { state }) => ({ target: revokeToken(state.accounts, id) }),
   'edit-person': (body, { state }) => {
     editPerson(state.accounts, body)
     const { person, limits, ...rest } = body
@@ -315,7 +322,7 @@ function nameGames(games: readonly string[]): string {
   return games.length === 1 ? games.join() : `${games.length} games`
 }
 
-function describe(fields: object): string {
+export function describe(fields: object): string {
   return Object.entries(fields)
     .map(([name, value]) => `${name}=${String(value)}`)
     .join(' ')

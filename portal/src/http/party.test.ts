@@ -16,7 +16,11 @@ test('a party link lasts 30 days, and stays dead when the clock is set back', as
   site.world.nowMs = expiresUnixMs - 1
   assert.deepEqual(await guest.send('read-party', { secret }), {}, 'nobody plays, so it names nobody')
   site.world.nowMs = expiresUnixMs
-  await ada.send('dismiss', {})
+  for (let minute = 0; minute <= 10; minute++) {
+    assert.equal(await guest.attempt('read-party', { secret }), 'ERR_PARTY_LINK')
+    site.world.nowMs += 60_000
+    await ada.send('dismiss', {})
+  }
   site.world.nowMs -= DAY_MS
   assert.equal(await guest.attempt('read-party', { secret }), 'ERR_PARTY_LINK')
 })

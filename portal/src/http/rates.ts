@@ -19,6 +19,8 @@ export const PER_MINUTE = {
   'sign-ins': 30,
   'guest joins': 60,
   'party requests': 20,
+  ratings: 10,
+  'requests of a token': 600,
 }
 export type RateName = keyof typeof PER_MINUTE
 /** Beyond this, the oldest count is forgotten. */

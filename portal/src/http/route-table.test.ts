@@ -13,15 +13,24 @@ import { type RoutePath, ROUTES } from './route-table.ts'
 type Refusals = Record<string, string>
 const ANYBODY: Refusals = {}
 const DEVICES: Refusals = Object.fromEntries(
-  ['stranger', 'gateway', 'forged', 'expired', 'signedOut', 'removedPerson', 'removedDevice'].map((kind) => [
-    kind,
-    'ERR_SIGNED_OUT',
-  ]),
+  [
+    'stranger',
+    'gateway',
+    'forged',
+    'expired',
+    'signedOut',
+    'removedPerson',
+    'removedDevice',
+    'token',
+    'revokedToken',
+  ].map((kind) => [kind, 'ERR_SIGNED_OUT']),
 )
 const SIGNED_IN: Refusals = { ...DEVICES, locked: 'ERR_PROFILE_LOCKED' }
 const PLAYERS: Refusals = { ...SIGNED_IN, waiting: 'ERR_NOT_ADMITTED' }
 const ACCOUNTS: Refusals = { ...PLAYERS, playerTv: 'ERR_NOT_ALLOWED', hostTv: 'ERR_NOT_ALLOWED' }
 const HOSTS: Refusals = { ...ACCOUNTS, player: 'ERR_NOT_ALLOWED' }
+const { token: _token, ...notPlaytests } = HOSTS
+const PLAYTESTS: Refusals = { ...notPlaytests, revokedToken: 'ERR_PLAYTEST_TOKEN' }
 const GATEWAY: Refusals = Object.fromEntries(
   [...Object.keys(HOSTS), 'host'].filter((kind) => kind !== 'gateway').map((kind) => [kind, 'ERR_GATEWAY_SECRET']),
 )
@@ -55,6 +64,7 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'play-test': [ANYBODY, WRONG_TEST_LINK, 'ERR_TEST_LINK'],
   'test-pass': [ANYBODY, WRONG_TEST_LINK, 'ERR_TEST_LINK'],
   'end-test': [ANYBODY, WRONG_TEST_LINK, 'ERR_TEST_LINK'],
+  'rate-test': [ANYBODY, { ...WRONG_TEST_LINK, session: '', feedback: '' }, 'ERR_TEST_LINK'],
   switch: [
     {
       ...DEVICES,
@@ -110,8 +120,12 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'read-handle': [HOSTS, { name: 'Eve' }, 'ok'],
   invite: [HOSTS, { name: 'Eve' }, 'ok'],
   'invite-again': [HOSTS, { person: 'host' }, 'ok'],
-  'add-test-link': [HOSTS, { game: 'own' }, 'ERR_LIBRARY_STATE'],
-  'revoke-test-link': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
+  'add-test-link': [PLAYTESTS, { game: 'own' }, 'ERR_LIBRARY_STATE'],
+  'revoke-test-link': [PLAYTESTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
+  'list-test-links': [PLAYTESTS, {}, 'ok'],
+  'list-results': [PLAYTESTS, {}, 'ok'],
+  'add-test-token': [HOSTS, { name: 'another' }, 'ok'],
+  'revoke-test-token': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'edit-person': [HOSTS, { person: 'ada', role: 'host' }, 'ok'],
   'remove-pin': [HOSTS, { person: 'ada' }, 'ok'],
   'trust-groups-header': [HOSTS, {}, 'ok'],
@@ -167,8 +181,15 @@ async function everyCaller(site: Site): Promise<Record<string, Client>> {
   const locked = await site.client().accept(await host.send('invite-again', { person: 'host' }))
   await locked.send('set-pin', { pin: '1234' })
   await locked.send('lock', {})
+  const [kept, revoked] = [
+    await host.send('add-test-token', { name: 'a' }),
+    await host.send('add-test-token', { name: 'b' }),
+  ]
+  await host.send('revoke-test-token', revoked)
   return {
     stranger,
+    token: site.backend(kept.token),
+    revokedToken: site.backend(revoked.token),
     gateway: gatewayOf(site),
     locked,
     forged,

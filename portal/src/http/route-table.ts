@@ -10,8 +10,9 @@ import type { RateName } from './rates.ts'
  * Each kind needs what the one before needs, and more:
  * `device` a valid token, `signed-in` a profile that no PIN locks, `player` a person whom the host has let in, `account` a
  * device that did not sign in by code, and `host` that role. `gateway` stands apart, and needs only its secret.
+ * `playtest` is a host, or a token for playtests.
  */
-export type CallerKind = 'anybody' | 'device' | 'signed-in' | 'player' | 'account' | 'host' | 'gateway'
+export type CallerKind = 'anybody' | 'device' | 'signed-in' | 'player' | 'account' | 'host' | 'playtest' | 'gateway'
 
 export interface Route {
   method: 'GET' | 'POST'
@@ -69,6 +70,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'play-test': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true }),
   'test-pass': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true }),
   'end-test': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true, fromMemory: true }),
+  'rate-test': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true, maxBodyChars: 2 * BODY_CHARS }),
   switch: post('device', 'commands', { fromMemory: true }),
   lock: post('device', 'unlimited', { fromMemory: true }),
   'sign-out': post('signed-in', 'unlimited', { fromMemory: true }),
@@ -123,8 +125,12 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'read-handle': post('host', 'unlimited'),
   invite: post('host', 'unlimited'),
   'invite-again': post('host', 'unlimited'),
-  'add-test-link': post('host', 'unlimited'),
-  'revoke-test-link': post('host', 'unlimited', { fromMemory: true }),
+  'add-test-link': post('playtest', 'unlimited'),
+  'revoke-test-link': post('playtest', 'unlimited', { fromMemory: true }),
+  'list-test-links': post('playtest', 'unlimited'),
+  'list-results': post('playtest', 'unlimited'),
+  'add-test-token': post('host', 'unlimited'),
+  'revoke-test-token': post('host', 'unlimited', { fromMemory: true }),
   'edit-person': post('host', 'unlimited'),
   'remove-pin': post('host', 'unlimited'),
   'trust-groups-header': post('host', 'unlimited'),

@@ -16,7 +16,15 @@ import { isHost } from '../core/devices.ts'
 import { DAY_MS } from '../core/facts.ts'
 import { findPerson } from '../core/people.ts'
 import type { Circumstances } from '../state/audit.ts'
-import { authorize, callersOf, currentCaller, lockProfiles, rateKey } from './context.ts'
+import {
+  authorize,
+  authorizePlaytest,
+  callersOf,
+  currentCaller,
+  hasPlaytestToken,
+  lockProfiles,
+  rateKey,
+} from './context.ts'
 import type { Context, Services } from './context.ts'
 import { COVER_HANDLERS } from './cover-commands.ts'
 import { serveCover } from './covers.ts'
@@ -25,6 +33,7 @@ import { gameDetails } from './game-details.ts'
 import { HOME_HANDLERS } from './home-commands.ts'
 import { runMemberCommand } from './member-commands.ts'
 import { PAIRING_HANDLERS } from './pairing-commands.ts'
+import { PLAYTEST_HANDLERS } from './playtest-commands.ts'
 import { PROGRAM_HANDLERS } from './program-commands.ts'
 import { PROVIDER_ROUTES } from './provider-routes.ts'
 import { PUBLIC_HANDLERS } from './public-commands.ts'
@@ -90,6 +99,10 @@ function assertAllowed(context: Context): void {
   const { route, exchange, rates } = context
   if (route.method === 'POST') exchange.assertFromOurPage()
   if (route.caller === 'gateway' && !exchange.isFromGateway) throw new NestriError('ERR_GATEWAY_SECRET')
+  if (hasPlaytestToken(context)) {
+    authorizePlaytest(context)
+    return rates.take('requests of a token', exchange.actor)
+  }
   // Lock this browser's other profiles that have a PIN. Do so on every request, because a PIN may have been set on
   // another device while this browser was in use.
   lockProfiles(context, exchange.tokens[0])
@@ -115,6 +128,7 @@ async function runCommand(context: Context, command: Command): Promise<object> {
   if (isKeyOf(COVER_HANDLERS, command)) return COVER_HANDLERS[command](context)
   if (isKeyOf(PUBLIC_HANDLERS, command)) return await PUBLIC_HANDLERS[command](body, context)
   if (isKeyOf(TESTER_HANDLERS, command)) return await TESTER_HANDLERS[command](body, context)
+  if (isKeyOf(PLAYTEST_HANDLERS, command)) return await PLAYTEST_HANDLERS[command](body, context)
   return await runMemberCommand(command, body, context)
 }
 

@@ -27,7 +27,8 @@ import {
   unknownGroups,
 } from '../core/game-views.ts'
 import { groupsOf } from '../core/people.ts'
-import { testLinkViews } from '../core/test-links.ts'
+import { linkViews } from '../core/test-sessions.ts'
+import { tokenViews } from '../testers/tokens.ts'
 import { graphicsOf, hintOf, libraryState, namedOwner, personViews, sessionView } from '../core/views.ts'
 import { isGroupsHeaderUntrusted } from '../sign-in/proxy.ts'
 import type { Services, SignedIn } from './context.ts'
@@ -176,6 +177,16 @@ export class Streams implements Disposable {
     return event
   }
 
+  #playtests(facts: Facts): Pick<HostView, 'testLinks' | 'testTokens' | 'resultsVersion'> {
+    const { library, results } = this.#services
+    const { accounts } = library.state
+    return {
+      ...(accounts.testLinks && { testLinks: linkViews(library.state, facts) }),
+      ...(accounts.testTokens && { testTokens: tokenViews(accounts, facts.nowMs) }),
+      ...(results.size > 0 && { resultsVersion: results.version }),
+    }
+  }
+
   #hostView(facts: Facts): HostView {
     const {
       library: { state },
@@ -215,7 +226,7 @@ export class Streams implements Disposable {
       ...(backend.folders && { folders: backend.folders.list() }),
       ...(install && { install }),
       systems: (this.#catalog.systems ??= countSystems(foundGames(facts))),
-      ...(state.accounts.testLinks && { testLinks: testLinkViews(state.accounts, facts) }),
+      ...this.#playtests(facts),
       audit: audit.entries,
     }
   }

@@ -4,7 +4,7 @@
 import { EventEmitter } from 'node:events'
 import type { Http2Server } from 'node:http2'
 import { codecOfFormat } from '@nestri/protocol'
-import type { EncoderInfo, RoomInfo, StreamStats } from '@nestri/protocol'
+import type { EncoderInfo, RoomInfo, RoomList, StreamStats } from '@nestri/protocol'
 import { RelayClient } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
@@ -23,6 +23,8 @@ interface Connection {
   confirmTunnel?: () => Promise<void>
   /** Kept while the relay is out of reach, so that our own trouble ends nobody's session. */
   rooms: RoomInfo[]
+  /** Likewise: the passes that get video there. */
+  withVideo: string[]
   /** Whether `rooms` is up to date. */
   isWatching: boolean
 }
@@ -50,6 +52,12 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
     return [...this.#connections.values()].flatMap(({ rooms }) =>
       rooms.flatMap(({ room, passes = [] }) => passes.map((id) => ({ room: room.slice(roomPrefix.length), id }))),
     )
+  }
+
+  /** The ids in the passes that get video. Undefined while no relay reports. */
+  get passesWithVideo(): string[] | undefined {
+    const all = [...this.#connections.values()]
+    return all.some(({ isWatching }) => isWatching) ? all.flatMap(({ withVideo }) => withVideo) : undefined
   }
 
   /** The input messages that each room's runner has counted. Rooms without current stats are left out. */
@@ -119,16 +127,19 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
 
   #connect(relay: RelayAddress): Connection {
     const client = new RelayClient({ ...relay, sign: this.#backend.sign, clock: systemClock })
-    const connection: Connection = { client, end: new AbortController(), isOpen: false, rooms: [], isWatching: false }
-    const { signal } = connection.end
+    const end = new AbortController()
+    const connection: Connection = { client, end, isOpen: false, rooms: [], withVideo: [], isWatching: false }
+    const { signal } = end
     const onOpen = (confirm: () => Promise<void>): void => {
       connection.confirmTunnel = confirm
       connection.isOpen = true
       this.#log.info({ relay: relay.name }, 'relay connected')
       this.emit('open')
     }
-    const onRooms = ({ rooms }: { rooms: RoomInfo[] }): void => {
+    const onRooms = ({ rooms, passesWithVideo }: RoomList): void => {
       connection.rooms = rooms
+      // A relay of 0.4.0 says only who is in a room.
+      connection.withVideo = passesWithVideo ?? rooms.flatMap(({ passes = [] }) => passes)
       connection.isWatching = true
       this.emit('rooms')
     }

@@ -30,12 +30,13 @@ export function lossKey(granted: string): string {
 }
 
 /** @param other leaves out the parts that these accounts have too, which keeps a small change fast */
-export function grantsIn({ people, shared, testLinks }: Accounts, other?: Accounts): Set<string> {
+export function grantsIn({ people, shared, testLinks, testTokens = [] }: Accounts, other?: Accounts): Set<string> {
   const same = new Set(other?.people)
   return new Set([
     ...people.filter((person) => !same.has(person)).flatMap(grantsOf),
     ...(shared === other?.shared ? [] : Object.keys(shared).map(grant.game)),
     ...(testLinks ?? []).filter(({ ended }) => ended === undefined).map(grant.link),
+    ...testTokens.map(grant.link),
   ])
 }
 

@@ -101,6 +101,7 @@ class Restore {
       const ended = link.ended ?? now.ended ?? (this.#isRevoked(grant.link(link), link) ? 'revoked' : undefined)
       return { ...now, ...(ended && { ended }) }
     })
+    const testTokens = backup.testTokens?.filter((token) => !this.#isRevoked(grant.link(token), token))
     const accounts: Accounts = {
       ...backup,
       ...stricterLimits(backup, present),
@@ -108,6 +109,7 @@ class Restore {
       people: [...people.filter(({ handle }) => !hosts.some((host) => host.handle === handle)), ...hosts],
       retired: [...new Set([...backup.retired, ...present.retired, ...handles])],
       ...(testLinks && { testLinks }),
+      ...(testTokens && { testTokens }),
     }
     const kept = new Set([...grantsIn(accounts)].map(lossKey))
     const withheld = [...grantsIn(backup)].map(lossKey)

@@ -51,6 +51,11 @@ export class Audit {
       }
       this.failures = [failure, ...this.failures].slice(0, MAX_FAILURES)
     }
+    if (event.type === 'end' && event.isUnreachable) {
+      const message = `No video of ${event.usage.title} has reached tester ${event.usage.tester}.`
+      const hint = "Their network blocks the relay's media ports. A TURN server gets through (docs/networking.md)."
+      this.failures = [{ message, hint }, ...this.failures].slice(0, MAX_FAILURES)
+    }
     if (event.type === 'start')
       this.record({ actor: event.person, action: 'session-start', target: event.game, address: '', result: 'ok' })
   }

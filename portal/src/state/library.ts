@@ -11,7 +11,7 @@ import { decide } from '../core/decide.ts'
 import { accountsDocument, EMPTY, parseDocument, sessionsDocument } from '../core/documents.ts'
 import type { Play, State } from '../core/documents.ts'
 import type { EndEvent, Facts, RoomReport, SessionEvent } from '../core/facts.ts'
-import { MIN_SLEEP_MS, skipSleep } from '../core/sleep.ts'
+import { CLOCK_SETTLES_MS, MIN_SLEEP_MS, MIN_STEP_BACK_MS, skipSleep, stepBack } from '../core/sleep.ts'
 import { withLosses } from '../restore/losses.ts'
 import { GameList } from './game-list.ts'
 import { InputTimes } from './input-times.ts'
@@ -57,6 +57,9 @@ export interface LibraryOptions {
 export class Library extends EventEmitter<Events> {
   readonly pages: Presence
   readonly passes: Presence
+  /** The passes that get video, as far as `isVideoKnown`. */
+  readonly videos: Presence
+  isVideoKnown = false
   readonly inputs: InputTimes
   /** Whether each room's game is paused, as far as its runner reports. */
   pauses: ReadonlyMap<string, boolean> = new Map()
@@ -72,7 +75,8 @@ export class Library extends EventEmitter<Events> {
   readonly #ends = new Map<string, EndEvent>()
   #state = EMPTY
   #isLoaded = false
-  #draftedAtMs = Infinity
+  #draftedAtMs: number
+  #clockJumpedAtMs: number
   #last: Promise<unknown> = Promise.resolve()
   readonly #games = new GameList()
 
@@ -82,6 +86,8 @@ export class Library extends EventEmitter<Events> {
     this.#options = options
     this.pages = new Presence(options.now)
     this.passes = new Presence(options.now)
+    this.videos = new Presence(options.now)
+    this.#draftedAtMs = this.#clockJumpedAtMs = options.now()
     this.inputs = new InputTimes(options.now)
     const { people, sessions } = options.backend
     this.#documents = {
@@ -110,15 +116,15 @@ export class Library extends EventEmitter<Events> {
   facts(report: Facts['report'] = () => undefined): Facts {
     const { backend, now, random } = this.#options
     const rooms = backend.rooms()
+    const nowMs = now()
     return {
-      ...{
-        nowMs: now(),
-        random,
-        report,
-        games: this.#games.of(backend.games(), this.#state.accounts),
-        rooms,
-        capacity: backend.capacity(),
-      },
+      nowMs,
+      isClockSettled: !this.#hasJumped(nowMs) && nowMs - this.#clockJumpedAtMs >= CLOCK_SETTLES_MS,
+      random,
+      report,
+      games: this.#games.of(backend.games(), this.#state.accounts),
+      rooms,
+      capacity: backend.capacity(),
       // This runs at each change, so it must not search a large collection.
       unattendedInstaller: backend
         .games()
@@ -127,6 +133,8 @@ export class Library extends EventEmitter<Events> {
       pageSeenMs: (person) => this.pages.seenMs(person),
       passSeenMs: (id) => this.passes.seenMs(id),
       isPassConnected: (id) => this.passes.isHere(id),
+      hasVideo: (id) => (this.isVideoKnown ? this.videos.isHere(id) : undefined),
+      videoSeenMs: (id) => this.videos.seenMs(id),
       lastInputMs: (room) => this.inputs.lastMs(room),
       // A relay keeps the last stats of a runner that is gone.
       isPaused: (room) => 'isEvicted' in (rooms.get(room) ?? {}) || this.pauses.get(room),
@@ -205,6 +213,7 @@ export class Library extends EventEmitter<Events> {
       const { accounts, play } = this.#documents
       this.#state = { accounts: await accounts.read(), play: await play.read() } as State
       this.#isLoaded = true
+      this.#draftedAtMs = this.#clockJumpedAtMs = this.#options.now()
     }
     for (;;) {
       const draft = this.#draft(change)
@@ -235,14 +244,27 @@ export class Library extends EventEmitter<Events> {
     const events: SessionEvent[] = []
     const facts = this.facts((event) => events.push(event))
     // Before the change, which may be the first request after a sleep.
-    if (facts.nowMs - this.#draftedAtMs > MIN_SLEEP_MS)
-      this.#state = produce(this.#state, (draft) => skipSleep(draft, this.#draftedAtMs, facts.nowMs))
-    this.#draftedAtMs = facts.nowMs
+    this.#followClock(facts.nowMs)
     let result: T | undefined
     const changed = produce(this.#state, (draft) => void (result = change(draft, facts)))
     const accounts = withLosses(this.#state.accounts, changed.accounts, facts.nowMs)
     const after = produce(changed, (draft) => void (draft.accounts = accounts))
     return { before: this.#state, after, result: result as T, events }
+  }
+
+  #hasJumped(nowMs: number): boolean {
+    return nowMs - this.#draftedAtMs > MIN_SLEEP_MS || this.#draftedAtMs - nowMs > MIN_STEP_BACK_MS
+  }
+
+  #followClock(nowMs: number): void {
+    const beforeMs = this.#draftedAtMs
+    if (this.#hasJumped(nowMs)) {
+      this.#clockJumpedAtMs = nowMs
+      this.#state = produce(this.#state, (draft) =>
+        nowMs > beforeMs ? skipSleep(draft, beforeMs, nowMs) : stepBack(draft, beforeMs - nowMs),
+      )
+    }
+    this.#draftedAtMs = nowMs
   }
 
   #commit(state: State, events: SessionEvent[], shown = this.#state): void {

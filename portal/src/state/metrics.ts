@@ -6,6 +6,7 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client'
 import type { State } from '../core/documents.ts'
 import type { Facts, SessionEvent } from '../core/facts.ts'
 import { maxSessions } from '../core/sessions.ts'
+import { playedMs } from '../core/usage.ts'
 
 const SIGN_IN_METHODS = ['invite', 'code', 'oidc', 'proxy', 'moonlight'] as const
 export type SignInMethod = (typeof SIGN_IN_METHODS)[number]
@@ -23,6 +24,9 @@ export class PortalMetrics {
   readonly #waited: Histogram
   readonly #steps: Histogram
   readonly #ends: Counter
+  readonly #played: Counter
+  /** By room: what `#played` has of its session. */
+  #countedMs = new Map<string, number>()
   /** By room. */
   #current = new Map<string, { step: string; sinceMs: number }>()
 
@@ -46,6 +50,7 @@ export class PortalMetrics {
     this.#waited = new Histogram({ ...named('queue_wait_seconds', 'Time from Play to a place'), buckets })
     this.#steps = new Histogram({ ...named('start_step_seconds', 'Time in each step of a start', 'step'), buckets })
     this.#ends = new Counter(named('session_ends_total', 'Sessions that ended or left the queue', 'reason'))
+    this.#played = new Counter(named('played_seconds_total', 'Time played, without pauses', 'game', 'player'))
     this.signIns = new Counter(named('sign_ins_total', 'Attempts to sign in', 'method', 'result'))
     this.storageErrors = new Counter(named('storage_errors_total', 'Failed reads and writes of accounts or sessions'))
     // A series that appears with the value 1 shows no increase.
@@ -66,6 +71,7 @@ export class PortalMetrics {
     this.#limit.set(maxSessions(state, facts))
     this.#queue.set(state.play.queue.length)
     this.#closed.set(state.accounts.closed === undefined ? 0 : 1)
+    this.#countPlay(state, facts)
     this.#sessions.reset()
     for (const { room, game, readyAt } of state.play.sessions) {
       this.#sessions.inc({ game, state: readyAt === undefined ? 'starting' : 'playing' })
@@ -74,6 +80,19 @@ export class PortalMetrics {
       if (before !== undefined && before.step !== step)
         this.#steps.observe({ step: before.step }, (facts.nowMs - before.sinceMs) / 1_000)
       this.#current.set(room, before?.step === step ? before : { step, sinceMs: facts.nowMs })
+    }
+  }
+
+  /** A session counts from when this process first sees it, so a restart adds nothing twice. */
+  #countPlay({ play }: State, { nowMs }: Facts): void {
+    const before = this.#countedMs
+    this.#countedMs = new Map()
+    for (const session of play.sessions) {
+      const ms = playedMs(session, nowMs)
+      const countedMs = before.get(session.room) ?? ms
+      const player = session.test === undefined ? 'member' : 'tester'
+      this.#played.inc({ game: session.game, player }, Math.max(0, ms - countedMs) / 1_000)
+      this.#countedMs.set(session.room, Math.max(ms, countedMs))
     }
   }
 }

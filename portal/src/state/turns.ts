@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs tasks one after another, and says how many there are.
+// Runs tasks one after another, at most one for each key, and says how many there are.
 
 export class Turns {
-  /** The tasks that run or wait. */
-  length = 0
+  /** By key: the tasks that run or wait. */
+  readonly pending = new Map<string, Promise<void>>()
   #last: Promise<unknown> = Promise.resolve()
 
-  async run(task: () => Promise<void>): Promise<void> {
-    this.length++
-    const result = this.#last.then(task, task).finally(() => this.length--)
+  async run(key: string, task: () => Promise<void>): Promise<void> {
+    const result = this.#last.then(task, task).finally(() => this.pending.delete(key))
+    this.pending.set(key, result)
     this.#last = result
     await result
   }

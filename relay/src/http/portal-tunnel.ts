@@ -12,6 +12,7 @@ import {
   ADDRESS_HEADER,
   ORIGIN_HEADER,
   PORTAL_PATH,
+  testerCommands,
   TUNNEL_PING_MS,
   TUNNEL_WINDOW_BYTES,
 } from '@nestri/protocol/library'
@@ -45,6 +46,9 @@ const RESPONSE_HEADER = /^(cache-control|content-length|content-type|location|se
 const NO_SCRIPTS = { 'content-security-policy': "default-src 'none'; sandbox" }
 /** Requests that the portal has not answered yet. */
 const MAX_PENDING = { all: 2_048, perAddress: 512 }
+/** Testers get only half of each limit, so that a crowd of them leaves room for members, also at the same address. */
+const TESTERS_SHARE = 0.5
+const TESTER_PATHS = new Set(Object.keys(testerCommands).map((command) => `${PORTAL_PATH}${command}`))
 
 export class PortalTunnel {
   readonly #options: PortalTunnelOptions
@@ -96,12 +100,12 @@ export class PortalTunnel {
     this.#options.log.info('portal connected')
   }
 
-  /** @throws {NestriError} ERR_PORTAL_AWAY or ERR_RELAY_FULL */
+  /** @throws {NestriError} ERR_PORTAL_AWAY or ERR_PORTAL_BUSY */
   forward(request: IncomingMessage, response: ServerResponse): void {
     const session = this.#session()
     if (session === undefined) return this.#answerAlone(request, response)
     const address = clientAddress(request, this.#options.trustedProxies)
-    this.#assertRoomFor(address)
+    this.#assertRoomFor(address, TESTER_PATHS.has(request.url?.split('?')[0] ?? '') ? TESTERS_SHARE : 1)
     const stream = session.request({
       ...headersWhere(request.headers, (name) => !HOP_HEADER.test(name)),
       ':method': request.method,
@@ -149,9 +153,10 @@ export class PortalTunnel {
     response.writeHead(204, { ...COMMON_HEADERS, 'cache-control': 'no-store' }).end()
   }
 
-  #assertRoomFor(address: string): void {
+  #assertRoomFor(address: string, share: number): void {
     const own = [...this.#pending.values()].filter((other) => other === address).length
-    if (this.#pending.size >= MAX_PENDING.all || own >= MAX_PENDING.perAddress) throw new NestriError('ERR_RELAY_FULL')
+    if (this.#pending.size >= MAX_PENDING.all * share || own >= MAX_PENDING.perAddress * share)
+      throw new NestriError('ERR_PORTAL_BUSY')
   }
 
   #owner(): string | undefined {

@@ -35,6 +35,8 @@ export interface RoomViewer extends Credentials, LineViewer {
   decoders?: Decoders | undefined
   /** The relay that it is connected to, where that is another one. */
   readonly edge?: RoomEdge
+  /** Whether its media is connected, and has the room's video. Missing counts as yes. */
+  hasVideo?: () => boolean
   /** The player number that it was last told. */
   player?: () => number | undefined
   send: (message: RelayToViewer) => void

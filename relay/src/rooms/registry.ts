@@ -135,6 +135,11 @@ export class RoomRegistry implements Disposable {
     this.#changed()
   }
 
+  /** Tells the host of a session that a viewer has got or lost video. */
+  reportVideo(room: string): void {
+    if (isSession(room)) this.#changed()
+  }
+
   /** Ends the rooms and links of a home whose key was revoked. */
   revokeHome(home: string): void {
     const { shortLinks } = this.access
@@ -198,7 +203,16 @@ export class RoomRegistry implements Disposable {
   /** What `caller` may know: an operator the rooms of this relay and who was refused, others rooms of the whole mesh. */
   list(caller: Caller): RoomList {
     const joins = this.#joins.filter(({ room }) => isHost(caller, room))
-    const list = { rooms: this.#status(caller), draining: this.#draining, ...(joins.length > 0 && { joins }) }
+    const passesWithVideo = this.localRooms
+      .filter(({ name }) => isSession(name) && isHost(caller, name))
+      .flatMap(({ localViewers }) => localViewers.flatMap(({ link, hasVideo }) => (hasVideo?.() === false ? [] : link)))
+    const isOfHost = caller.kind === 'portal' || caller.kind === 'home' || caller.kind === 'operator'
+    const list = {
+      rooms: this.#status(caller),
+      draining: this.#draining,
+      ...(joins.length > 0 && { joins }),
+      ...(isOfHost && { passesWithVideo }),
+    }
     if (caller.kind !== 'operator') return { ...list, refusals: [] }
     const mesh = this.#locations.meshStatus()
     const reach = this.#options.reach()

@@ -51,6 +51,7 @@ export class ViewerPass {
 
   /** A media connection was made, or given up. Only the first failure and the first success are reported. */
   onMedia(result: JoinResult['result']): void {
+    this.#deps.registry.reportVideo(this.#grant.room)
     const waitedMs = performance.now() - (this.#offeredAtMs ?? Infinity)
     if (this.#spare === undefined || this.#reported === 'video') return
     if (result !== 'video' && (this.#reported !== undefined || waitedMs < PATIENCE_MS)) return

@@ -114,10 +114,7 @@ export class ViewerSession {
   }
 
   #onMessage(message: ViewerMessage): void {
-    if (message.type === 'ping') {
-      this.#socket.send({ type: 'pong', at: message.at })
-      return
-    }
+    if (message.type === 'ping') return void this.#socket.send({ type: 'pong', at: message.at })
     // `hello` must be the first message, and must not be repeated.
     if ((message.type === 'hello') === this.#hasHello) {
       throw new NestriError('ERR_MESSAGE_ORDER', { type: message.type })
@@ -189,6 +186,7 @@ export class ViewerSession {
       ...profileOf(grant, hello),
       sinceMs: this.#openedAtMs,
       player: () => this.#playerNumber,
+      hasVideo: () => [this.#media, this.#previousMedia].some((media) => media !== undefined && isShowing(media)),
       renditionChanged: (rendition) => {
         if (hello.renditions === true) this.#socket.send({ type: 'rendition', rendition })
       },

@@ -100,7 +100,9 @@ function ofMachine({ documents, volumes, homesInUse = [] }: Source, namespace: s
   const inUse = homesInUse.map((part) => `${part.slice('homes/'.length)}-home`)
   const moved = accounts ? machineGames(accounts, documents.get('library/found.json')) : []
   // The record comes first, so that the people never arrive without it.
-  const ofLibrary = accounts ? [moveRecord(moved), accountsSecret(name, accounts)] : []
+  const ofLibrary = accounts ? [moveRecord(moved), librarySecret(name, 'people', accounts)] : []
+  const results = documents.get(`library/${PORTAL_FILES.results}`)
+  if (results !== undefined) ofLibrary.push(librarySecret(name, 'results', results))
   return {
     objects: [...ofLibrary, ...moonlightSecrets(documents, live), ...claims],
     manifest: { namespace, labels: {}, inUse, unread: [] },
@@ -141,10 +143,10 @@ function libraryIn(live: readonly Saved[]): Library {
   return relays[0] ?? { metadata: { name }, spec: {} }
 }
 
-function accountsSecret(library: string, accounts: Buffer): Saved {
+function librarySecret(library: string, document: 'people' | 'results', text: Buffer): Saved {
   const labels = { 'app.kubernetes.io/managed-by': MANAGED_BY, [LIBRARY_LABEL]: library }
-  const metadata = { name: relayNames.portalPeople(library), labels }
-  return { apiVersion: 'v1', kind: 'Secret', metadata, data: { [PORTAL_FILES.people]: accounts.toString('base64') } }
+  const metadata = { name: relayNames[document === 'people' ? 'portalPeople' : 'portalResults'](library), labels }
+  return { apiVersion: 'v1', kind: 'Secret', metadata, data: { [PORTAL_FILES[document]]: text.toString('base64') } }
 }
 
 /** Apps stay paired if the chart's gateway gets the machine's keys. */

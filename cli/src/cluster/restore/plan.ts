@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { isRestriction } from '@nestri/collections'
 import { annotatedOffset } from '@nestri/operator/api/access-generation'
 import { COLLECTIONS } from '@nestri/operator/api/collection'
-import { GAMES, LIBRARY_LABEL } from '@nestri/operator/api/game'
+import { GAMES, LIBRARY_LABEL, PORTAL_FILES } from '@nestri/operator/api/game'
 import { RELAY_LABEL } from '@nestri/operator/api/labels'
 import { relayNames, RELAYS } from '@nestri/operator/api/relay'
 import { ROOMS } from '@nestri/operator/api/room'
@@ -124,6 +124,7 @@ function withoutCertificate(files: Saved['data']): unknown {
 export function needsConsent({ action, live }: Step): boolean {
   if (live === undefined || action === 'rebind') return false
   if (!isOfOperator(live) || live.metadata.labels?.[LIBRARY_LABEL] === undefined) return true
+  if (live.data?.[PORTAL_FILES.results] !== undefined) return true
   try {
     const people = peopleIn(live)
     return people.length > 1 || people.some(({ devices }) => devices.length > 0)

@@ -55,6 +55,7 @@ export class SessionRun {
   #isFound = false
   #build = ''
   #crashes = 0
+  #crashOutput: string[] = []
   #installer: InstallerSession | undefined
 
   constructor(wish: Wish, options: SessionOptions) {
@@ -68,7 +69,7 @@ export class SessionRun {
 
   get status(): RoomStatus {
     const graphics = this.#graphics?.view
-    const status = { ...this.#status, build: this.#build, crashes: this.#crashes }
+    const status = { ...this.#status, build: this.#build, crashes: this.#crashes, crashOutput: this.#crashOutput }
     return status.step === 'ended' || graphics === undefined ? status : { ...status, graphics }
   }
 
@@ -183,7 +184,10 @@ export class SessionRun {
     run.on('step', ({ step, state, output, detail }) => {
       if (step !== 'game') return
       // As on a cluster, a game that ends too soon for a player to have quit it has crashed too.
-      if (state === 'failed' || (state === 'ended' && output !== undefined)) this.#crashes++
+      if (state === 'failed' || (state === 'ended' && output !== undefined)) {
+        this.#crashes++
+        this.#crashOutput = output ?? []
+      }
       if (detail === PREPARING_WINDOWS && awaited.size > 0) this.#set({ step: 'game', detail })
       this.#output = output
       if (state !== 'ready') return

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a library keeps on this machine: the accounts and the audit log. Only one library runs on them at a time.
+// What a library keeps on this machine: the accounts, testers' records and the audit log. Only one library runs on them at a time.
 
 import { appendFileSync, renameSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,13 +12,14 @@ import { localHomeJobs } from './home-jobs.ts'
 import { keepLayersClean } from './layer-cleanup.ts'
 import { OpenSessions } from './open-sessions.ts'
 import type { OpenSessionsOptions } from './open-sessions.ts'
-import { reservedFile } from './reserved-file.ts'
+import { plainFile, reservedFile } from './reserved-file.ts'
 
 /** A larger log replaces the one before. */
 const MAX_LOG_BYTES = 10 * 1024 * 1024
 
 export interface LibraryData extends AsyncDisposable {
   people: DocumentStore
+  results: DocumentStore
   homes: () => Promise<string[]>
   homeJobs: HomeJobs
   scratchFolder: string
@@ -45,6 +46,7 @@ export async function openData({ dataFolder, path }: LaunchConfig, freeDisk: num
   const audit = (entry: AuditEntry): void => appendEntry(log, entry)
   return {
     people: reservedFile(name),
+    results: plainFile(join(folder, 'results.json')),
     homes: homeJobs.list,
     homeJobs,
     scratchFolder,

@@ -11,12 +11,20 @@ import { isDiskFull } from './disk-space.ts'
 /** The portal's documents are no larger. */
 const RESERVE_BYTES = 1024 * 1024
 
+/** A store without a reserve. */
+export function plainFile(file: string): DocumentStore {
+  return {
+    name: file,
+    read: async () => (await readFile(file, 'utf8').catch(unlessMissing))?.trimEnd(),
+    write: async (text) => await replaceFile(file, text),
+  }
+}
+
 /** A store whose writes succeed on a full disk, provided that one write has found 2 MiB free before. */
 export function reservedFile(file: string): DocumentStore {
   const reserves = [`${file}.reserve-1`, `${file}.reserve-2`] as const
   return {
-    name: file,
-    read: async () => (await readFile(file, 'utf8').catch(unlessMissing))?.trimEnd(),
+    ...plainFile(file),
     write: async (text) => {
       try {
         await replaceFile(file, text)

@@ -8,8 +8,16 @@ import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import type { RoomConfig } from './config.ts'
 
-const { signingKeys, relayKeys, portalKey, portalPeople, portalSessions, exposure } = relayNames
-const KEYS_AND_TOKENS = [childNames.runnerToken, childNames.invites, signingKeys, relayKeys, portalKey, portalPeople]
+const { signingKeys, relayKeys, portalKey, portalPeople, portalResults, portalSessions, exposure } = relayNames
+const KEYS_AND_TOKENS = [
+  childNames.runnerToken,
+  childNames.invites,
+  signingKeys,
+  relayKeys,
+  portalKey,
+  portalPeople,
+  portalResults,
+]
 /** The gateway's keys, Helm's record of a release, and a collection's list of restricted games. */
 const OTHER_SECRET = /-moonlight$|^sh\.helm\.release\.|^nestri-restrictions-/
 const OTHER_CONFIG_MAP =

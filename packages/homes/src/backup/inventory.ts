@@ -19,7 +19,7 @@ export const CHUNK_BYTES: number = 128 * 1024
 export const MANIFEST_FILE = 'backup.json'
 /** Several times what an API server stores. */
 const MAX_DOCUMENT_BYTES = 16 * 1024 ** 2
-const DOCUMENT = /^(backup\.json|objects\/.*\.json|library\/(people|found)\.json|moonlight\/[^/]+)$/
+const DOCUMENT = /^(backup\.json|objects\/.*\.json|library\/(people|found|results)\.json|moonlight\/[^/]+)$/
 /** Linux's PATH_MAX. tar can read a longer path folder by folder, but it cannot create one. */
 export const PATH_MAX_BYTES = 4096
 const LEADS_OUT = /^\/|(^|\/)\.\.(\/|$)/

@@ -8,6 +8,12 @@ export const libraryErrors = {
     status: 503,
     retry: true,
   },
+  ERR_PORTAL_BUSY: {
+    message: 'the server is busy',
+    hint: 'Try again in a moment.',
+    status: 503,
+    retry: true,
+  },
   ERR_PORTAL_TAKEN: {
     message: 'this relay already serves the library of another site',
     hint: 'A relay serves one library. Use another relay, or free this one with nestri relay --remove-home.',
@@ -108,6 +114,12 @@ export const libraryErrors = {
     message: '{detail}',
     hint: 'This attempt did not count against the link.',
     status: 409,
+    retry: false,
+  },
+  ERR_PLAYTEST_TOKEN: {
+    message: 'this token for playtests is wrong or was revoked',
+    hint: 'A host makes one under Host → Testers.',
+    status: 401,
     retry: false,
   },
   ERR_PHONE_CODE: {

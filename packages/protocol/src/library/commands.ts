@@ -18,12 +18,12 @@ import type { InstallerList, ProgramFacts, ProgramList } from './programs.ts'
 import { NETWORKS } from './sandbox.ts'
 import { accountSavesCommands, hostSavesCommands, playerSavesCommands, savesLimits } from './saves.ts'
 import type { SavesResults } from './saves.ts'
-import { hostTestCommands } from './testers.ts'
-import type { testerCommands, TestView } from './testers.ts'
+import { hostTokenCommands, playtestCommands } from './testers.ts'
+import type { PlaytestResults, testerCommands, TestView } from './testers.ts'
 import { playerScreen, videoRequest, videoRules } from './video.ts'
 import type { FoundView } from './game-views.ts'
 import { MAX_SEATS } from '../messages/limits.ts'
-import { chosenName, shortText } from '../messages/message.ts'
+import { shortText, typedName } from '../messages/message.ts'
 import type { Role } from '../messages/tokens.ts'
 
 /** Games with a file and shared ones. Hidden games do not count. */
@@ -98,7 +98,7 @@ export const gameEdit = v.object({
 })
 export type GameEdit = v.InferOutput<typeof gameEdit>
 
-const name = v.pipe(v.string(), v.trim(), chosenName)
+const name = typedName
 const pin = v.pipe(
   v.string(),
   v.regex(
@@ -212,7 +212,8 @@ export const accountCommands = {
 
 export const hostCommands = {
   ...hostSavesCommands,
-  ...hostTestCommands,
+  ...playtestCommands,
+  ...hostTokenCommands,
   /** The handle under which this person may have played before, and whether it has a home. */
   'read-handle': v.object({ name, handle: v.exactOptional(handle) }),
   /** Adds a person. A given handle comes with its home, if there is one. Otherwise they get a handle without a home. */
@@ -330,9 +331,10 @@ export interface Removal {
   guestLinks: number
   /** Open links for testers. */
   testLinks?: number
+  testTokens?: number
 }
 
-interface Results extends SavesResults, PairingResults, PartyResults {
+interface Results extends SavesResults, PairingResults, PartyResults, PlaytestResults {
   /** `games` has the first `MAX_GAMES` of them. */
   /** Only with `isPreview`: who would have to leave which game, and the given groups that nobody has. */
   share: { leaving?: { name: string; title: string; isOwner: boolean }[]; unknownGroups?: string[] }
@@ -356,7 +358,6 @@ interface Results extends SavesResults, PairingResults, PartyResults {
   'play-test': TestView
   'end-test': TestView
   'test-pass': Pass
-  'add-test-link': { id: string; secret: string; expiresUnixMs: number }
   pass: Pass
   'read-guest': GuestView
   'join-phone': { secret: string }

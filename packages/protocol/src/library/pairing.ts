@@ -3,7 +3,7 @@
 // the gateway reports whether the app knew that PIN.
 
 import * as v from 'valibot'
-import { chosenName, shortText } from '../messages/message.ts'
+import { shortText, typedName } from '../messages/message.ts'
 
 export const GATEWAY_SECRET_HEADER = 'nestri-gateway-secret'
 export const GATEWAY_CLIENT_HEADER = 'nestri-gateway-client'
@@ -34,7 +34,7 @@ export const accountPairingCommands = {
   'confirm-pairing': v.object({
     id: shortText,
     pin: v.pipe(v.string(), v.regex(/^\d{4}$/, 'must be 4 digits')),
-    name: v.exactOptional(v.pipe(v.string(), v.trim(), chosenName)),
+    name: v.exactOptional(typedName),
   }),
   /** For the person who confirmed it. If the pairing has failed, this is refused with the cause. */
   'read-pairing': v.object({ id: shortText }),

@@ -2,7 +2,7 @@
 // A party: the members whom a session's owner invites, and the guests who come by the owner's lasting link.
 
 import * as v from 'valibot'
-import { chosenName, MAX_NAME_CHARS, shortText } from '../messages/message.ts'
+import { MAX_NAME_CHARS, shortText, typedName } from '../messages/message.ts'
 
 export const PARTY_DAYS = { usual: 30, most: 365 }
 /** Follows a guest's name, so that nobody takes them for a member. */
@@ -10,9 +10,7 @@ export const GUEST_SUFFIX = ' (guest)'
 export const MAX_GUEST_NAME_CHARS: number = MAX_NAME_CHARS - GUEST_SUFFIX.length
 
 const guestName = v.pipe(
-  v.string(),
-  v.trim(),
-  chosenName,
+  typedName,
   v.maxLength(MAX_GUEST_NAME_CHARS, `must have at most ${MAX_GUEST_NAME_CHARS} characters`),
 )
 

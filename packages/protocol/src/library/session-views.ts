@@ -55,6 +55,8 @@ export interface SessionView {
   /** Somebody waits for its place, so changing the game means waiting in line. */
   isWanted?: true
   isPaused?: true
+  /** The game is ready, but no video reaches its tester, so their minutes do not count. */
+  isAbsent?: true
   /** How long the game waits while paused, unless it is wanted. Missing = it never pauses. */
   pauseSeconds?: number
   ending?: Ending

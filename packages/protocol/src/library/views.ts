@@ -14,7 +14,8 @@ import type { InstallView, Program } from './programs.ts'
 import type { ChangedFile, SandboxedGame } from './sandbox.ts'
 import type { SavesLimits } from './saves.ts'
 import type { EndReason, SessionView } from './session-views.ts'
-import type { TestLinkView } from './testers.ts'
+import type { TestEnd } from './test-results.ts'
+import type { TestLinkView, TestTokenView } from './testers.ts'
 import type { VideoRules } from './video.ts'
 
 export interface Named {
@@ -118,6 +119,12 @@ export interface SessionUsage {
   waitSeconds: number
   /** Empty if it had none. */
   gpu: string
+  /** The rest is set for a tester, as in `TestResult`. */
+  build?: string
+  link?: string
+  tester?: number
+  crashes?: number
+  end?: TestEnd
 }
 
 /** The action `session-end` has the fields of `SessionUsage`. */
@@ -158,6 +165,9 @@ export interface HostView {
   changedFiles?: readonly ChangedFile[]
   /** The newest first. Missing if there are none. */
   testLinks?: TestLinkView[]
+  testTokens?: TestTokenView[]
+  /** Changes when `list-results` has a new or ended session, a rating or files. Missing while there is no record. */
+  resultsVersion?: number
   /** The last 200, newest first. */
   audit: (AuditEntry & AuditNotes)[]
 }

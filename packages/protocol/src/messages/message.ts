@@ -24,7 +24,13 @@ export const chosenName = v.pipe(
   v.string(),
   v.nonEmpty('must not be empty'),
   v.maxLength(MAX_NAME_CHARS, `must have at most ${MAX_NAME_CHARS} characters`),
-  v.regex(/^(?:[^\p{C}]|\u200D)+$/u, 'must be text without control characters'),
+  v.regex(/^(?:[^\p{C}]|\u200C|\u200D)+$/u, 'must be text without control characters'),
+)
+/** A name as somebody types it. Text that is pasted from a right-to-left page brings direction marks. */
+export const typedName = v.pipe(
+  v.string(),
+  v.transform((typed) => typed.replace(/\p{Bidi_Control}/gu, '').trim()),
+  chosenName,
 )
 /** Where a relay is reached: scheme, host and port, nothing after them. It may stand in a header, so it is ASCII. */
 export const origin = v.pipe(

@@ -334,6 +334,8 @@ export const roomList = v.object({
   reach: v.exactOptional(reachInfo),
   /** For operators and homes: the latest results, oldest first. Missing if there are none. */
   joins: v.exactOptional(v.array(joinResult)),
+  /** For the host of a library's sessions: the ids in the passes that get video on this relay. Missing before 0.5.0. */
+  passesWithVideo: v.exactOptional(v.array(linkId)),
   /** For operators only: rooms with removed links. */
   removals: v.exactOptional(v.array(v.object({ room: roomName, links: removedLinks }))),
 })
