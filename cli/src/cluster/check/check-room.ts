@@ -3,6 +3,7 @@
 
 import { randomBytes } from 'node:crypto'
 import type { Game } from '@nestri/operator/api/game'
+import { identityAnnotations } from '@nestri/operator/library/session-identity'
 import { CHECK_ANNOTATION } from '@nestri/operator/room/decide/check-deadline'
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
@@ -44,8 +45,9 @@ export function checkTimes(text: string): CheckTimes | undefined {
 }
 
 /** Has a random name. It lacks the labels of a library's session, so the portal neither counts nor records it. */
-export function checkRoom({ metadata, spec: game }: Game, relay: string, times: CheckTimes): CheckRoom {
-  const spec = sessionSpec(game, { home: '', seconds: 0, isTester: true })
+export function checkRoom(game: Game, relay: string, times: CheckTimes): CheckRoom {
+  const { metadata } = game
+  const spec = sessionSpec(game.spec, { home: '', seconds: 0, isTester: true })
   const { runner, session } = spec
   const { playSeconds, darkSeconds } = times
   const gameName = metadata.name.slice(0, MAX_GAME_CHARS).replaceAll('.', '-')
@@ -56,7 +58,7 @@ export function checkRoom({ metadata, spec: game }: Game, relay: string, times: 
     metadata: {
       namespace: metadata.namespace ?? '',
       name: `check-${gameName}-${randomBytes(4).toString('hex')}`,
-      annotations: { [CHECK_ANNOTATION]: String(LEASE_SECONDS) },
+      annotations: { ...identityAnnotations(game, []), [CHECK_ANNOTATION]: String(LEASE_SECONDS) },
     },
     spec: {
       ...spec,
