@@ -92,7 +92,7 @@ test('rooms whose folder is not known keep their one mount, and get no init cont
     { runner: { launchCommand: ['sh', '-c', '/games/a/run /games/b/c.sh'] } },
     { runner: QUEST, flavor: 'retroarch' },
     { runner: QUEST, flavor: 'heroic' },
-    { runner: QUEST, storage: { library: { image: 'example.org/quest:1', existingClaim: '', mirrorMiB: 0 } } },
+    { runner: { launchCommand: ['mednafen', '/games/a.gb'] }, storage: { library: { image: 'example.org/a:1' } } },
   ]
   const mounts = [{ name: 'library', mountPath: '/games', readOnly: true }]
   for (const spec of specs) assert.deepEqual(volumeOf(spec), { mounts, env: {}, prepare: undefined })

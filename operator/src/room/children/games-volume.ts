@@ -7,9 +7,9 @@ import { mirrorEnv, mirrorPath, ORIGINALS_FOLDER } from '@nestri/homes'
 import type { MirrorSettings } from '@nestri/homes'
 import { GAME_LABEL, IDENTITY_ANNOTATION } from '../../api/game.ts'
 import type { Room } from '../../api/room.ts'
-import { mirroredFolder, visiblePaths, volumeRoot, volumeSource } from '../state/game-files.ts'
+import { isOnVolume, mirroredFolder, visiblePaths, volumeRoot, volumeSource } from '../state/game-files.ts'
 import { PREPARE_CONTAINER } from '../state/observed.ts'
-import { PREPARE_SCRIPT, REFUSE_LINKS } from './prepare-script.ts'
+import { PREPARE_SCRIPT, REFUSE_LINKS, REFUSE_NOEXEC } from './prepare-script.ts'
 
 const DEFAULT_MIRROR_MIB = 256
 /** Apart from the games volume, which a room may mount inside its home or around it. */
@@ -57,7 +57,11 @@ export function gamesVolume({ room }: { room: Room }): GamesVolume {
   const required = mounts.filter(({ subPath }) => subPath !== undefined).map(({ mountPath }) => mountPath)
   const folder = mirroredFolder(spec, visible)
   if (folder === undefined)
-    return { mounts, env: {}, prepare: required.length > 0 ? prepare(room, required) : undefined }
+    return {
+      mounts,
+      env: {},
+      prepare: required.length > 0 || runsFromImage(spec) ? prepare(room, required) : undefined,
+    }
   const mirror = {
     game: metadata.labels?.[GAME_LABEL] || metadata.name,
     folder,
@@ -76,6 +80,16 @@ export function gamesVolume({ room }: { room: Room }): GamesVolume {
   }
 }
 
+/** Whether the game's code comes from an image. An emulator only reads its ROM there. */
+function runsFromImage(spec: Room['spec']): boolean {
+  const { launchCommand, workingDirectory } = spec.runner
+  const isOwn = (word: string): boolean =>
+    word.includes('/') && isOnVolume(spec, posix.resolve('/', workingDirectory, word))
+  const [first = ''] = launchCommand
+  const mayStart = spec.flavor === 'windows' || ['sh', 'env'].includes(first) ? launchCommand : [first]
+  return spec.storage.library.image !== undefined && mayStart.some(isOwn)
+}
+
 function asOriginal(mount: Mount): Mount {
   return { ...mount, mountPath: ORIGINALS_FOLDER + mount.mountPath }
 }
@@ -91,11 +105,13 @@ function prepare(
     CLAIM: volumeSource(spec),
     MIRROR: mirror === undefined ? '' : mirrorPath(mirror),
     ...(mirror && { FOLDER: mirror.folder, VOLUME_HOME: INIT_HOME }),
+    ...(runsFromImage(spec) && { IMAGE_ROOT: whole.mountPath, COPY_KIB: String((mirror?.copyBytes ?? 0) / 1_024) }),
   }
   const isPcGame = metadata.annotations?.[IDENTITY_ANNOTATION] !== undefined
+  const script = (isPcGame ? REFUSE_LINKS : '') + (runsFromImage(spec) ? REFUSE_NOEXEC : '') + PREPARE_SCRIPT
   return {
     name: PREPARE_CONTAINER,
-    command: ['/bin/sh', '-c', (isPcGame ? REFUSE_LINKS : '') + PREPARE_SCRIPT, 'sh', ...required].map(literal),
+    command: ['/bin/sh', '-c', script, 'sh', ...required].map(literal),
     env: Object.entries(env).map(([name, value]) => ({ name, value: literal(value) })),
     volumeMounts: mirror === undefined ? [whole] : [whole, { name: 'home', mountPath: INIT_HOME }],
   }

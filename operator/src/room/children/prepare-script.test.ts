@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { condition, decide } from '../../../test/support/decisions.ts'
 import { aPod, aRoom, aStatus, merged, onNode } from '../../../test/support/room-fixtures.ts'
+import { gamesVolume } from './games-volume.ts'
 import { PREPARE_SCRIPT, REFUSE_LINKS } from './prepare-script.ts'
 
 /** Runs shell lines that can call `prepare`, and returns their output. */
@@ -54,6 +55,26 @@ test('the room names an image that its init container cannot pull', () => {
 test('a planted link or file gives way to the mirror, and nothing is written behind it', () => {
   assert.equal(run('ln -s ../nas home/a; prepare; ls nas; find home -empty'), 'data\nhome/a/-b */c')
   assert.equal(run('echo save >home/a; prepare; cat home/a.old; find home -empty'), 'save\nhome/a/-b */c')
+})
+
+const canMount = spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', tmpdir()]).status === 0
+
+test('an image that is mounted noexec is named, unless the mirror holds all its code', { skip: !canMount }, () => {
+  using root = mkdtempDisposableSync(join(tmpdir(), 'nestri-prepare-'))
+  const start = (options: string, mirrorMiB: number, file: string) => {
+    const library = { image: 'example.org/racer:1', mountPath: root.path, mirrorMiB }
+    const runner = { launchCommand: ['./racer'], workingDirectory: root.path }
+    const { command = [], env = [] } = gamesVolume({ room: aRoom({ runner, storage: { library } }) }).prepare ?? {}
+    const mount = `mount -t tmpfs -o ${options} none "$0" && truncate -s 2M "$0/${file}" && exec "$@"`
+    const words = command.map((word) => word.replaceAll('$$', '$'))
+    const variables = { ...Object.fromEntries(env.map(({ name, value }) => [name, value])), VOLUME_HOME: root.path }
+    const { status, stdout } = spawnSync('unshare', ['-rm', 'sh', '-c', mount, root.path, ...words], { env: variables })
+    return { exitCode: status, message: String(stdout) }
+  }
+  for (const terminated of [start('noexec', 0, 'racer'), start('noexec', 1, 'libracer.so.1')])
+    assert.match(runnerReady({ terminated }, 'Failed').message ?? '', /racer:1 with noexec.*mirrorMiB/)
+  for (const { exitCode } of [start('exec', 0, 'racer'), start('noexec', 1, 'racer.pck'), start('noexec', 3, 'a.so')])
+    assert.equal(exitCode, 0)
 })
 
 test("a link in place of a PC game's folder, or above it, is refused", () => {

@@ -15,6 +15,20 @@ for path; do
 done`
 
 /**
+ * Comes first for a game's image at IMAGE_ROOT, which CRI-O mounts noexec in a user namespace. The game still runs if its
+ * mirror has copies of its programs and libraries. It copies every program, and of the rest at most COPY_KIB.
+ */
+export const REFUSE_NOEXEC: string = String.raw`
+PATH=/usr/bin:/bin
+case ,$(findmnt -no VFS-OPTIONS -T "$IMAGE_ROOT" 2>/dev/null), in *,noexec,*)
+  if [ "$COPY_KIB" = 0 ] || { [ "$(du -sk --apparent-size "$FOLDER" | cut -f1)" -gt "$COPY_KIB" ] &&
+    [ -n "$(find "$FOLDER" -type f '(' -name '*.so' -o -name '*.so.*' ')' -print -quit)" ]; }; then
+    printf 'the node mounts the image %s with noexec, as CRI-O does in a user namespace, so the game cannot load its code. Switch off runners.userNamespaces and allowSandbox, or raise storage.library.mirrorMiB to the size of the game (ERR_CONFIG)\n' "$CLAIM"
+    exit ${EXIT_STATUS.config}
+  fi
+esac`
+
+/**
  * Its arguments are the paths that must exist on the volume CLAIM. With MIRROR, it makes that folder below VOLUME_HOME for
  * the game's FOLDER. The runner fills it.
  */
