@@ -52,10 +52,11 @@ spec:
             {{- end }}
           {{- end }}
         {{- end }}
+      {{- /* Before Kubernetes 1.37, Always would ask the registry about once a minute on every node. */}}
       {{- with $games }}
       volumes:
         {{- range $at, $game := . }}
-        - {name: game-{{ $at }}, image: {reference: {{ quote $game }}, pullPolicy: Always}}
+        - {name: game-{{ $at }}, image: {reference: {{ quote $game }}, pullPolicy: IfNotPresent}}
         {{- end }}
       {{- end }}
 {{- end }}
