@@ -91,6 +91,9 @@ test('a pass earns no links and wakes nothing, and its removal reaches a viewer 
     rooms.map(({ passes, seats }) => [passes, seats[0]?.name]),
     [[[ID], 'Ada']],
   )
+  const withVideo = async ({ url }: RelayProcess) =>
+    ((await (await fetch(`${url}/api/rooms`, { headers: await bearer() })).json()) as RoomList).passesWithVideo
+  assert.deepEqual([await withVideo(origin), await withVideo(edge)], [[], [ID]])
   assert.ok(viewer.messages.every((message) => !('guest' in message || 'playAlong' in message)))
   const codes = (): string =>
     viewer.messages.flatMap((message) => (message.type === 'error' ? [message.code] : [])).join()
@@ -99,6 +102,35 @@ test('a pass earns no links and wakes nothing, and its removal reaches a viewer 
   await waitFor(() => codes() === 'ERR_TOKEN_USE,ERR_TOKEN_USE', WITHIN)
   await asPortal('DELETE', `/api/rooms/${ROOM}/passes/${ID}`)
   await waitFor(() => codes().endsWith('ERR_TOKEN_REMOVED'), WITHIN)
+})
+
+test('a pass that is in its room and has no media does not count as getting video', async () => {
+  const socket = new WebSocket(`${origin.url}/signal`)
+  await once(socket, 'open')
+  socket.send(
+    helloText(ROOM, {
+      token: await sign({ ...aPass(ROOM), link: ['admission-2'], viewer: 'admission-2' } as AnyClaims),
+    }),
+  )
+  await once(socket, 'message')
+  const { rooms, passesWithVideo } = (await (await asPortal('GET', '/api/rooms')).json()) as RoomList
+  socket.close()
+  assert.deepEqual([rooms[0]?.passes, passesWithVideo], [['admission-2'], []])
+})
+
+test('a crowd of testers is told to wait, and a member at the same address is served', async () => {
+  const waiting: Http2ServerResponse[] = []
+  await connectPortal(({ url }, response) => (url.endsWith('play-test') ? waiting.push(response) : response.end()))
+  const refusals: string[] = []
+  const crowd = Array.from({ length: 600 }, async () => {
+    const response = await fetch(`${origin.url}/portal/play-test`, { method: 'POST', body: '{}' })
+    if (!response.ok) refusals.push(((await response.json()) as { code: string }).code)
+  })
+  await waitFor(() => waiting.length + refusals.length === crowd.length, WITHIN)
+  const { status } = await fetch(`${origin.url}/portal/favourite`, { method: 'POST', body: '{}' })
+  for (const response of waiting) response.end()
+  await Promise.all(crowd)
+  assert.deepEqual([status, new Set(refusals)], [200, new Set(['ERR_PORTAL_BUSY'])])
 })
 
 test('the relay names the client itself, and lets no portal serve a script or set other headers', async () => {
