@@ -67,7 +67,7 @@ function readArguments({ values, positionals }: Parsed<'push'>): Push {
     folder: resolve(readCommandConfig().workingFolder, folder),
     reference,
     choices: { name, title, program, pullSecret, isRoom: values.room },
-    patterns: { exclude: [values.exclude ?? []].flat(), include: [values.include ?? []].flat() },
+    patterns: { exclude: values.exclude, include: values.include },
     allowsPlainHttp: values['plain-http'],
   }
 }
