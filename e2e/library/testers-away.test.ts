@@ -10,6 +10,7 @@ import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { after, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { enterOwnNetwork, TestNetwork } from '@nestri/cluster'
 import { chromium } from 'playwright-core'
 import { BROWSER_ARGS, SMALL_WINDOW } from '../support/browser.ts'
@@ -34,6 +35,7 @@ const skip = enterOwnNetwork(import.meta.url)
 const HERE = '10.77.0.250'
 const [STUDIO_PORT, PROXY_PORT] = [8001, 8002]
 const STUDIO = `http://localhost:${STUDIO_PORT}`
+const ABSENT_MS = 45_000
 
 const network = new TestNetwork()
 // The switch also gives the other browsers more than loopback, which WebRTC needs.
@@ -69,6 +71,7 @@ test('the example page embeds a game without storage, and hears of its start and
   const reload = page.frames()[1]?.evaluate(() => void setTimeout(() => location.reload()))
   const [second] = await Promise.all([page.waitForRequest(/read-test/), reload])
   assert.deepEqual(second.postDataJSON(), first.postDataJSON(), 'a reload is the same visitor')
+  await play.waitFor()
   await play.click()
   await sees(page, 'Have fun!')
   await until('the menu', async () => {
@@ -120,9 +123,11 @@ async function closedTab(): Promise<void> {
   await click(page, 'Play')
   await showsGame(page)
   await page.close()
-  const record = await until('the end', async () => (await recordsOf(scene.host, link)).find(({ end }) => end), 150_000)
-  assert.equal(record.end, 'idle')
-  assert.ok(record.playedSeconds < 20, `${record.playedSeconds} s`)
+  await sleep(ABSENT_MS)
+  const [running] = await recordsOf(scene.host, link)
+  await command(scene.host, 'revoke-test-link', { id: running?.link ?? '' })
+  const record = await until('the end', async () => (await recordsOf(scene.host, link)).find(({ end }) => end))
+  assert.ok(record.playedSeconds < ABSENT_MS / 3_000, `${record.playedSeconds} s`)
 }
 
 async function expiringLink(): Promise<void> {

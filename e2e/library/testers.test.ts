@@ -3,7 +3,7 @@
 // the host learns.
 
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { ends, NESTRI, startCommand } from '../support/cluster/command.ts'
@@ -29,12 +29,15 @@ import { FOR_MEMBERS, newLink, recordsOf, watchTexts } from '../support/library/
 
 const TITLE = `Doom ${MARKUP}`
 const CRASH = `chocolate-doom -iwad /usr/share/games/doom/freedoom1.wad -window -geometry 320x240 -warp 1 1 -nomonsters &
-  head -c 1 /dev/input/event0 >/dev/null; echo '${MARKUP}'; kill $!; kill -ABRT $$`
+  head -c 1 /dev/input/event0 >/dev/null; echo dump >~/crash.dmp; echo '${MARKUP}'; kill $!; kill -ABRT $$`
 const FEEDBACK = `=1+1\n${MARKUP}`
 const site = await openMachineSite({
   games: [
     gameObject('doom', TITLE),
-    gameObject('fragile', 'Fragile', { room: { ...SMALL_ROOM, runner: { launchCommand: ['sh', '-c', CRASH] } } }),
+    gameObject('fragile', 'Fragile', {
+      collect: ['~/*.dmp'],
+      room: { ...SMALL_ROOM, runner: { launchCommand: ['sh', '-c', CRASH] } },
+    }),
     gameObject('own', 'Own', { home: { of: 'host' } }),
     gameObject('broken', 'Broken', {
       room: { ...SMALL_ROOM, runner: { launchCommand: ['sh', '-c', 'kill -SEGV $$'] } },
@@ -102,9 +105,15 @@ test('the Host page makes a link, and shows that its game has crashed', async ()
 })
 
 test('a crash has one message, and the host reads its output and the feedback as text', async () => {
-  await using page = await openDevice(site.browser, await newLink(host, { game: 'fragile', name: 'alpha' }))
+  await using page = await openDevice(
+    site.browser,
+    await newLink(host, { game: 'fragile', name: 'alpha', sessions: 5 }),
+  )
   const texts = await watchTexts(page)
   await sees(page, "The host gets your playing time, the quality of your connection, and the game's output")
+  await sees(page, 'these files of the game: ~/*.dmp.')
+  await host.goto(urlOf(host, '?host=testers'))
+  await sees(host, "3 at once (the library's limit; the link allows 5)")
   await click(page, 'Play')
   await drawsGame(page)
   await page.waitForResponse((response) => response.request().postData()?.includes('roundTripMs') === true)
@@ -127,13 +136,15 @@ test('a crash has one message, and the host reads its output and the feedback as
   await page.keyboard.press('Enter')
   await sees(page, 'The host has your feedback.')
 
-  await host.goto(urlOf(host, '?host=testers'))
+  await sees(host, '4.0 of 5 from 1 rating')
   const record = host.getByRole('listitem').filter({ hasText: 'Tester 1 of alpha' })
+  await record.scrollIntoViewIfNeeded()
   assert.match(await record.innerText(), /ms round trip[^]*Rated 4 of 5[^]*The game crashed\./)
   assert.equal(await record.locator('blockquote').innerText(), FEEDBACK)
   assert.ok((await record.locator('pre').innerText()).includes(MARKUP))
   assert.equal(await host.locator('main img').count(), 0)
-  await sees(host, '4.0 of 5 from 1 rating')
+  const [download] = await Promise.all([host.waitForEvent('download'), record.getByRole('link').click()])
+  assert.equal(readFileSync(await download.path(), 'utf8'), 'dump\n')
   await inspect(host, 'host-results')
 })
 
@@ -208,6 +219,7 @@ test('5,000 records show their totals and a first page', async () => {
   assert.equal(await host.locator('.results li').count(), 20)
   const href = await host.locator('.results a').first().getAttribute('href')
   assert.equal(href, 'portal/result-file?session=s0&name=a%26b+%231.dmp')
+  await host.locator('.results a').first().scrollIntoViewIfNeeded()
   await inspect(host, 'host-many-results')
   await click(host, 'More sessions (180)', 'More builds (5)')
   await until('the next pages', async () => (await host.locator('.results, .results li').count()) === 25 + 40)

@@ -83,6 +83,7 @@ export const WORDINGS: Readonly<Record<AuditAction, Wording>> = {
   'rate-test': ['send feedback as a tester', () => 'Sent feedback as a tester'],
   'list-test-links': ['list the links for testers'],
   'list-results': ["read the testers' results"],
+  'add-result-files': ["hand over a tester's files"],
   'result-file': ["download a tester's file", (name) => `Downloaded the tester's file ${name}`],
   'add-test-token': ['make a token for playtests', (name) => `Made the token ${name} for playtests`],
   'revoke-test-token': ['revoke a token for playtests', (name) => `Revoked the token ${name} for playtests`],

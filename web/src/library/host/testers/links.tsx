@@ -15,6 +15,8 @@ import { Picker } from '../../parts/picker.tsx'
 const DAY_MINUTES = 24 * 60
 /** A larger library gets a search field. */
 const MAX_CHOICES = 30
+/** Older ones are folded away, so that the results below stay in reach. */
+const RECENT_LINKS = 5
 const FIELDS = [
   { key: 'visitors', label: 'Visitors', step: 10, unit: 1 },
   { key: 'minutes', label: 'Minutes for each visitor', step: 15, unit: 1 },
@@ -26,12 +28,14 @@ type Made = CommandResult<'add-test-link'>
 
 export function Links({ links }: { links: readonly TestLinkView[] }): VNode {
   const [isOpen, setOpen] = useState(false)
+  const [showsAll, setShowsAll] = useState(false)
+  const shown = links.filter(({ state }, at) => showsAll || state === 'open' || at < RECENT_LINKS)
   return (
     <Section title="Links for testers" tools={<Button onClick={() => setOpen(true)}>New link</Button>}>
       {links.length === 0 && (
         <p class="panel">A link lets people play one game without an account. Their saved games are not kept.</p>
       )}
-      {links.map((link) => (
+      {shown.map((link) => (
         <div key={link.id} class="stack">
           <ul class="rows">
             <LinkRow link={link} />
@@ -39,6 +43,11 @@ export function Links({ links }: { links: readonly TestLinkView[] }): VNode {
           {link.builds.length > 0 && <Builds title={link.title} builds={link.builds} />}
         </div>
       ))}
+      {shown.length < links.length && (
+        <div class="actions">
+          <Button onClick={() => setShowsAll(true)}>Older links that have ended ({links.length - shown.length})</Button>
+        </div>
+      )}
       {isOpen && <NewLink onClose={() => setOpen(false)} />}
     </Section>
   )

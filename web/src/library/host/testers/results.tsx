@@ -115,7 +115,12 @@ function Result({ result }: { result: TestResult }): VNode {
       {feedback && <blockquote dir="auto">{feedback}</blockquote>}
       {output && <pre class="output">{output}</pre>}
       {result.files?.map(({ name, bytes }) => (
-        <a key={name} class="button" download href={`portal/result-file?${new URLSearchParams({ session, name })}`}>
+        <a
+          key={name}
+          class="button"
+          download={name}
+          href={`portal/result-file?${new URLSearchParams({ session, name })}`}
+        >
           <bdi>{name}</bdi> ({formatBytes(bytes)})
         </a>
       ))}
