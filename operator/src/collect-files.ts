@@ -5,8 +5,8 @@
 import { clearMirrors } from '@nestri/homes'
 import { collectFiles, isInOwnFolder } from '@nestri/homes/results'
 import type { Collected } from '@nestri/homes/results'
-import { RESULT_FILE_LIMITS, RESULT_PART_BYTES } from '@nestri/homes/results'
-import { PortalClient, readPortalAnswer } from '@nestri/room'
+import { RESULT_FILE_LIMITS, RESULT_PART_BYTES } from '@nestri/protocol/library'
+import { PortalClient } from '@nestri/room'
 import { messageOf, pause, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
 import { COLLECT_SECONDS, COLLECTOR_TOKEN } from './room/children/collector.ts'
@@ -64,7 +64,6 @@ async function upload(
   const portal = new PortalClient({ address, headers: () => ({}), unreachable: (cause) => cause })
   for (let offset = 0; offset === 0 || offset < content.length; offset += RESULT_PART_BYTES) {
     const data = content.toString('base64', offset, offset + RESULT_PART_BYTES)
-    const body = JSON.stringify({ ...caller, files, note, offset, data })
-    await readPortalAnswer(await portal.open('add-result-files', body, signal))
+    await portal.send('add-result-files', { ...caller, files, note, offset, data }, signal)
   }
 }

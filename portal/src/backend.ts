@@ -3,6 +3,7 @@
 
 import type {
   ChangedFile,
+  ContentRange,
   CoversRun,
   EndReason,
   GameDetails,
@@ -195,6 +196,16 @@ export interface HomeJobs {
   remove: (home: string, signal: AbortSignal) => Promise<void>
 }
 
+/** Keeps the collected files of each tester's session as one piece. The portal never overlaps `put` and `retain`. */
+export interface ResultStore {
+  /** Replaces a session's content, and resolves when it is on the disk. It may open `content` more than once. */
+  put: (session: string, content: () => AsyncIterable<Buffer>) => Promise<void>
+  /** Resolves with false, without a call of `use`, if it does not have this content. */
+  read: (range: ContentRange, use: (chunks: AsyncIterable<Buffer>) => Promise<void>) => Promise<boolean>
+  /** Removes all other sessions, and returns those of `sessions` that it has. */
+  retain: (sessions: readonly string[]) => Promise<string[]>
+}
+
 /** One JSON document. The portal never overlaps its calls, and reads again after a failed write. */
 export interface DocumentStore {
   /** For messages: a path, or `Secret games/relay-portal-people`. */
@@ -242,6 +253,9 @@ export interface Backend {
   sessions: DocumentStore
   /** The records of testers' sessions. */
   results: DocumentStore
+  resultStore?: ResultStore
+  /** The token of a session's collector. Without it, files come only through `Portal.resultFiles`. */
+  filesToken?: (session: string) => Promise<string>
   /** By the wish's `room`. A room is listed, also as `ended`, until its wish is gone and it has shut down. */
   rooms: () => ReadonlyMap<string, RoomStatus>
   /** Sessions at once: the default, and the most that the host may set. */

@@ -3,12 +3,23 @@
 // the portal's pod on a cluster.
 
 import { fragmentValue } from '@nestri/protocol'
-import { hostCommands, TEST_LIMITS } from '@nestri/protocol/library'
+import { bytesOfFiles, hostCommands, TEST_LIMITS } from '@nestri/protocol/library'
 import type { TestLinkView } from '@nestri/protocol/library'
 import { ExitError, printable, standardOutput } from '@nestri/runtime'
 import * as v from 'valibot'
 
 const optionalText = v.optional(v.pipe(v.string(), v.maxLength(64, 'must have at most 64 characters')))
+
+/** Of one `read-result-files`. Its answer is held in memory several times over, and its request fits a URL. */
+export const MAX_READ_BYTES: number = 8 * 2 ** 20
+export const MAX_READ_PARTS = 50
+const amount = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
+const filePart = v.object({ session: v.string(), name: v.string(), start: amount, bytes: amount })
+export type FilePart = v.InferOutput<typeof filePart>
+/** `read-result-files` answers with one for each part. `base64` is missing if the file is no longer stored. */
+export interface ReadPart {
+  base64?: string
+}
 
 export const inviteRequest = v.variant('action', [
   v.object({ action: v.literal('invite'), ...v.omit(hostCommands.invite, ['handle']).entries }),
@@ -17,6 +28,14 @@ export const inviteRequest = v.variant('action', [
   v.object({ action: v.literal('revoke-test-link'), secret: optionalText, which: optionalText, game: optionalText }),
   v.object({ action: v.literal('list-test-links'), ...hostCommands['list-test-links'].entries }),
   v.object({ action: v.literal('list-results'), ...hostCommands['list-results'].entries }),
+  v.object({
+    action: v.literal('read-result-files'),
+    parts: v.pipe(
+      v.array(filePart),
+      v.maxLength(MAX_READ_PARTS),
+      v.check((parts) => bytesOfFiles(parts) <= MAX_READ_BYTES, 'are too large'),
+    ),
+  }),
 ])
 export type InviteRequest = v.InferOutput<typeof inviteRequest>
 

@@ -41,6 +41,8 @@ import { Library } from './state/library.ts'
 import { PortalMetrics } from './state/metrics.ts'
 import { Turns } from './state/turns.ts'
 import { Warnings } from './state/warnings.ts'
+import { FileUploads } from './testers/file-uploads.ts'
+import { ResultFiles } from './testers/files.ts'
 import { Results } from './testers/results.ts'
 import { runInvite } from './terminal-invites.ts'
 
@@ -76,6 +78,7 @@ export class Portal implements AsyncDisposable {
   readonly server: Http2Server
   readonly relays: Relays
   readonly registry: Registry
+  readonly resultFiles: ResultFiles
   readonly #failure = Promise.withResolvers<never>()
   readonly #services: Services
   readonly #streams: Streams
@@ -104,6 +107,7 @@ export class Portal implements AsyncDisposable {
       this.#streams.publish()
     })
     const results = new Results(backend.results, library, now).on('change', () => this.#streams.publish())
+    this.resultFiles = new ResultFiles(results, backend.resultStore)
     const oidc = settings.oidcIssuer === '' ? undefined : new Oidc(settings)
     const parts = { backend, settings, log, now, library, metrics, audit, warnings, oidc }
     this.#services = {
@@ -114,6 +118,8 @@ export class Portal implements AsyncDisposable {
       savesJobs: new SavesJobs(backend.homeJobs, now),
       testerTurns: new Turns(),
       results,
+      resultFiles: this.resultFiles,
+      fileUploads: new FileUploads(this.resultFiles, backend.homeJobs),
       onError: (error) => this.#onError(error),
     }
     this.#streams = new Streams(this.#services)
@@ -279,6 +285,7 @@ export class Portal implements AsyncDisposable {
     this.relays[Symbol.dispose]()
     await this.#runningTick
     await this.#services.savesJobs[Symbol.asyncDispose]()
+    await this.resultFiles.close(SAVE_TIMEOUT_MS)
     const { library, results } = this.#services
     if (wasStarted) results.follow()
     await Promise.all([library.save(SAVE_TIMEOUT_MS), wasStarted && results.trySave(SAVE_TIMEOUT_MS)])
@@ -344,6 +351,8 @@ export class Portal implements AsyncDisposable {
     const { library, metrics, results } = this.#services
     const facts = library.facts()
     metrics.observe(library.state, facts)
+    this.resultFiles.follow(facts)
+    this.#services.fileUploads.expire(facts.nowMs)
     results.follow(facts)
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Carries out the requests of `nestri invite` and `results`. It checks no rights.
 
+import { buffer } from 'node:stream/consumers'
+import { NestriError } from '@nestri/protocol'
 import type { TestLinkView } from '@nestri/protocol/library'
 import { hashOf, waitFor } from '@nestri/runtime'
 import type { TestLink } from './core/documents.ts'
@@ -10,7 +12,7 @@ import { addTestLink, revokeTestLink } from './core/test-links.ts'
 import { linkViews } from './core/test-sessions.ts'
 import type { Services } from './http/context.ts'
 import { utcMinute } from './invites.ts'
-import type { InviteAnswer, InviteRequest } from './invites.ts'
+import type { FilePart, InviteAnswer, InviteRequest, ReadPart } from './invites.ts'
 
 type Request<A> = Extract<InviteRequest, { action: A }>
 /** `target` is for the audit log, and missing if nothing has changed. */
@@ -19,19 +21,30 @@ type Outcome = InviteAnswer & { target?: string }
 /** A pipeline applies its game just before it asks for a link. */
 const NEW_GAME_WITHIN_MS = 3_000
 const SAVE_WITHIN_MS = 2_000
+/** For a cluster to attach the volume of testers' files. `nestri results` waits a little longer. */
+const OPEN_WITHIN_MS = 150_000
 
 /**
  * @param origin the library's address, without a slash at its end
  * @throws {NestriError} with the reason for a refusal
  */
 export async function runInvite(services: Services, request: InviteRequest, origin: string): Promise<InviteAnswer> {
+  if (request.action === 'read-result-files') {
+    const data: ReadPart[] = []
+    for (const part of request.parts) data.push(await readPart(services, part))
+    return { note: '', data }
+  }
   const { target, ...answer } = await outcomeOf(services, request, origin)
   if (target !== undefined)
     services.audit.record({ actor: '', action: request.action, target, address: '', result: 'ok' })
   return answer
 }
 
-async function outcomeOf(services: Services, request: InviteRequest, origin: string): Promise<Outcome> {
+async function outcomeOf(
+  services: Services,
+  request: Exclude<InviteRequest, Request<'read-result-files'>>,
+  origin: string,
+): Promise<Outcome> {
   const { library, results } = services
   switch (request.action) {
     case 'invite':
@@ -52,6 +65,18 @@ async function outcomeOf(services: Services, request: InviteRequest, origin: str
       return { note: '', data }
     }
   }
+}
+
+async function readPart({ resultFiles }: Services, part: FilePart): Promise<ReadPart> {
+  const read: ReadPart = {}
+  try {
+    await resultFiles.read(part, OPEN_WITHIN_MS, async (chunks) => {
+      read.base64 = (await buffer(chunks)).toString('base64')
+    })
+  } catch (error) {
+    if (!(error instanceof NestriError) || error.code !== 'ERR_NO_RESULT_FILE') throw error
+  }
+  return read
 }
 
 async function invitePerson(

@@ -10,7 +10,7 @@ import { parseEnv, portalEnv, type PortalSettings } from '@nestri/protocol'
 import { ADDRESS_HEADER, ORIGIN_HEADER } from '@nestri/protocol/library'
 import type { AuditEntry, Command, CommandBody, CommandResult, PortalEvents } from '@nestri/protocol/library'
 import { createLogger } from '@nestri/runtime'
-import type { HomeJobs } from '../src/backend.ts'
+import type { Backend, HomeJobs } from '../src/backend.ts'
 import { Portal } from '../src/portal.ts'
 import { restoredAccounts } from '../src/restore/restored-accounts.ts'
 import { World } from './world.ts'
@@ -122,6 +122,8 @@ export class Site implements AsyncDisposable {
     run: () => assert.fail('this site has no homes'),
     remove: () => assert.fail('this site has no homes'),
   }
+  /** A test of testers' files sets it, and restarts. */
+  files: Pick<Backend, 'resultStore' | 'filesToken'> = {}
   readonly host = this.client()
   readonly settings: PortalSettings = { ...parseEnv(portalEnv, {}).values, proxySecret: PROXY_SECRET }
   /** What the relays report of viewers. While it is undefined, no relay reports. */
@@ -185,6 +187,7 @@ export class Site implements AsyncDisposable {
             this.world.results.text = written
           },
         },
+        ...this.files,
         problems: () => [],
         cover: async () => undefined,
         homes: this.homeJobs.list,

@@ -7,6 +7,7 @@ import { RESULT_LIMITS, SESSION_ROOM } from '@nestri/protocol/library'
 import type { TestResults } from '@nestri/protocol/library'
 import { ExitError, printable, replaceFile } from '@nestri/runtime'
 import { toCsv } from './csv.ts'
+import { writeFiles } from './write-files.ts'
 
 export const FAILED = 'nestri results has failed'
 
@@ -33,6 +34,11 @@ export async function writeResults(
   }
   const count = results.length === 1 ? '1 session' : `${results.length} sessions`
   process.stderr.write(`Wrote ${count} to ${printable(join(output, 'sessions.csv'))}.\n`)
+  const files = await writeFiles(results, output, ask)
+  if (files.count > 0)
+    process.stderr.write(`Collected files: ${files.count}, in ${printable(join(output, '*/files'))}.\n`)
+  if (files.lost.length > 0)
+    process.stderr.write(`The library no longer has the files of these sessions: ${files.lost.join(', ')}.\n`)
   if (dropped > 0)
     process.stderr.write(
       `The library has dropped ${dropped} older records, of all games. It keeps at most ${RESULT_LIMITS.records}, for ${RESULT_LIMITS.days} days.\n`,

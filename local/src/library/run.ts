@@ -155,6 +155,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
     gatewayAddress: () => moonlight?.address,
     people: data.people,
     results: data.results,
+    resultStore: data.resultStore,
     homes: data.homes,
     homeJobs: data.homeJobs,
     diskWarning: watchSpace([config.dataFolder, join(config.dataFolder, 'homes')], signal),
@@ -164,6 +165,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
     onChange: (listener) => (onChange = listener),
   }
   const portal = await openPortal({ backend, settings, log }, { screen, catalog, data }, stack)
+  sessions.onFiles = (session, files) => void portal.resultFiles.add(session, files, files.content)
   portal.relays.on('rooms', () => sessions.onEncoders(portal.relays.encoders))
   const { metricsPort: port, url } = settings
   if (port !== undefined) stack.use(await openMetricsServer({ port, address: LOOPBACK, registry: portal.registry }))

@@ -33,9 +33,10 @@ import { gameAccepted } from './game-controller.ts'
 import { withHomeClass } from './home-room.ts'
 import { namedBy } from './informers.ts'
 import type { LibraryOptions } from './informers.ts'
+import { applyFilesToken, collectAnnotations } from './session-files.ts'
 import { identityAnnotations } from './session-identity.ts'
 import { clusterTestProblem, NOT_KNOWN_ENFORCED } from './test-problem.ts'
-import { waitingSpecPatch } from './waiting-session.ts'
+import { hasNeverStarted, waitingSpecPatch } from './waiting-session.ts'
 
 const RETRY = { requeueAfterMs: 5_000 }
 
@@ -156,6 +157,8 @@ async function applyDocument(
 async function follow(pass: Pass, room: Room, wish: Wish | undefined): Promise<void> {
   const { client, informers, config, relay, namespace, signal } = pass
   if (wish === undefined) return await client.delete(ROOMS, keyOf(room), { signal })
+  // The attempt that followed its creation may have failed.
+  if (hasNeverStarted(room) && room.status?.nodeName === undefined) await giveFilesToken(pass, room)
   const game = informers.games.get({ namespace, name: room.metadata.labels?.[GAME_LABEL] ?? '' })
   if (game === undefined) return
   const { maxDurationSeconds } = sessionSpec(game.spec, wish).session
@@ -178,11 +181,8 @@ function lacksClass({ status }: Room): boolean {
   return conditionOf(status?.conditions, 'PodScheduled')?.reason === 'StorageClassNotFound'
 }
 
-async function create(
-  { client, informers, config, relay, namespace, signal }: Pass,
-  wish: Wish,
-  running: number,
-): Promise<Room> {
+async function create(pass: Pass, wish: Wish, running: number): Promise<Room> {
+  const { client, informers, config, relay, namespace, signal } = pass
   const game = informers.games.get({ namespace, name: wish.game })
   if (game === undefined) throw new Error(`there is no NestriGame ${wish.game}`)
   const { status, message } = gameAccepted(game, config)
@@ -201,6 +201,7 @@ async function create(
   const annotations = {
     ...(wish.savesLimits && { [SAVES_LIMITS_ANNOTATION]: JSON.stringify(wish.savesLimits) }),
     ...identityAnnotations(game, informers.games.list()),
+    ...(await collectAnnotations(pass, game, wish)),
   }
   const annotated = Object.keys(annotations).length > 0 && { annotations }
   const room = {
@@ -209,7 +210,16 @@ async function create(
     metadata: { namespace, name: wish.room, labels, ...annotated, ownerReferences: [relayOwner(relay)] },
     spec: { ...sessionSpec(withHomeClass(game.spec, relay), wish), relayRef: { name } },
   }
-  return await client.create(ROOMS, room, signal)
+  const created = await client.create(ROOMS, room, signal)
+  await giveFilesToken(pass, created)
+  return created
+}
+
+/** A game runs without it too. */
+async function giveFilesToken(pass: Pass, room: Room): Promise<void> {
+  await applyFilesToken(pass, room).catch((error: unknown) =>
+    warn(pass, `room ${room.metadata.name} collects no files: ${messageOf(error)}`),
+  )
 }
 
 function warn({ recorder, relay }: Pass, note: string): void {

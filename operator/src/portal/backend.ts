@@ -125,6 +125,7 @@ function gameOf({ metadata, spec, status }: Game, acceptsUnenforced: boolean): P
     system,
     description,
     needsKeyboard,
+    collects: spec.collect,
     hasFixedLayout: hasFixedLayout(spec, room),
     // Without a core, RetroArch shows its menu.
     isEmulated: flavor === 'retroarch' && runner.launchCommand.some((word) => /^(-L|--libretro)/.test(word)),

@@ -68,5 +68,6 @@ export async function printHostLink(): Promise<void> {
 export async function printAnswer(question: Question, body: string): Promise<void> {
   const reply = await ask(question, body)
   if ('problem' in reply) throw new ExitError(1, `${reply.problem}.`)
-  process.stdout.write(`${JSON.stringify(reply.answer)}\n`)
+  // An answer with a tester's files may take longer than a program waits for its output when it ends.
+  await new Promise((resolve) => void process.stdout.write(`${JSON.stringify(reply.answer)}\n`, resolve))
 }

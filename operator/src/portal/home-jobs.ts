@@ -23,6 +23,7 @@ import { relayNames } from '../api/relay.ts'
 import type { KubeClient } from '../kube/contract.ts'
 import { resources } from '../kube/objects.ts'
 import type { ObjectKey, PersistentVolumeClaim } from '../kube/objects.ts'
+import type { WithPod } from '../result-files/store.ts'
 import { callHome } from './home-job-http.ts'
 
 /** The portal has no right to watch ConfigMaps. */
@@ -80,6 +81,12 @@ export class ClusterHomeJobs implements HomeJobs {
     await this.#withAnswer({ home, game: '', action: 'delete', claimUid }, signal, async () => undefined)
   }
 
+  /** Keeps a pod on the volume of testers' files until `use` resolves. The operator makes that volume if it is missing. */
+  readonly withResultsPod: WithPod = async (signal, use) => {
+    const request = { home: 'results', game: '', action: 'results', claimUid: '' } as const
+    await this.#withAnswer(request, signal, async (host, token) => await use({ host, port: HOME_JOB_PORT, token }))
+  }
+
   async #claims(): Promise<PersistentVolumeClaim[]> {
     const { namespace, name } = this.#relay
     const claims = await this.#client.list(resources.persistentVolumeClaims, { namespace })
@@ -105,7 +112,7 @@ export class ClusterHomeJobs implements HomeJobs {
     }
   }
 
-  async #untilAnswered({ id }: HomeRequest, signal: AbortSignal): Promise<string> {
+  async #untilAnswered({ id, action }: HomeRequest, signal: AbortSignal): Promise<string> {
     const endMs = performance.now() + ANSWER_MS
     for (;;) {
       await pause(POLL_MS, signal)
@@ -114,7 +121,8 @@ export class ClusterHomeJobs implements HomeJobs {
         answerIn(await this.#client.get(resources.configMaps, this.#document, signal), id) ?? {}
       if (state === 'refused') throw refusal(detail)
       if (state !== 'waiting') return detail
-      if (performance.now() > endMs && detail !== ERASING) throw refusal(`the saved games cannot be opened: ${detail}`)
+      const subject = action === 'results' ? `the claim ${relayNames.resultFiles(this.#relay.name)}` : 'the saved games'
+      if (performance.now() > endMs && detail !== ERASING) throw refusal(`${subject} cannot be opened: ${detail}`)
     }
   }
 

@@ -3,6 +3,7 @@
 // cluster. The portal shares the operator's image, but has its own pod and its own rights.
 
 import { Portal } from '@nestri/portal'
+import type { Backend } from '@nestri/portal'
 import { makesLink } from '@nestri/portal/invites'
 import type { InviteRequest } from '@nestri/portal/invites'
 import { createSigner, RelayRefusal } from '@nestri/room'
@@ -16,6 +17,8 @@ import type { ClusterAccess } from '../kube/kube-config.ts'
 import { createKube } from '../kube/kube.ts'
 import { runManager } from '../kube/manager.ts'
 import { resources } from '../kube/objects.ts'
+import { ClusterResultStore } from '../result-files/store.ts'
+import { filesToken } from '../result-files/token.ts'
 import { VERSION } from '../version.ts'
 import { clusterBackend } from './backend.ts'
 import type { ClusterBackend } from './backend.ts'
@@ -49,14 +52,14 @@ export async function runPortal(
   const { registry } = kube.metrics
   const keySecret = { namespace, name: relayNames.portalKey(name) }
   const keyStore = documentStore(kube.client, resources.secrets, keySecret, PORTAL_FILES.key)
-  let signer: Sign | undefined
-  const sign: Sign = async (claims) => await (signer ??= await parseSigner(await keyStore.read()))(claims)
+  const { forgetKey, ...withKey } = keyUsers(keyStore)
   const homeJobs = new ClusterHomeJobs(kube.client, { namespace, name })
   const isLeader = (): boolean => fence.writableForMs() > 0
   const backend = {
     ...clusterBackend(kube, { namespace, name }, config.room.acceptsUnenforced),
     homeJobs,
-    sign,
+    resultStore: stack.use(new ClusterResultStore(homeJobs.withResultsPod)),
+    ...withKey,
     isLeader,
   }
   const onAudit = (entry: object): void => log.info(entry, 'audit')
@@ -65,7 +68,7 @@ export async function runPortal(
   portal.relays.on('failed', (error) => {
     if (!(error instanceof RelayRefusal)) return
     // A restore may have replaced the key without changing its ID, so read the key again after every refusal.
-    signer = undefined
+    forgetKey()
     unavailableReason = "the relay has not read the portal's key yet, which takes up to two minutes"
   })
   const address = (): string => addressOf(backend, config, name)
@@ -172,7 +175,21 @@ async function reloadPeriodically(portal: Portal, sessions: ClusterDocument, sig
   }
 }
 
-async function parseSigner(text = ''): Promise<Sign> {
+/** What the portal does with its key, which it reads once, and again after `forgetKey`. */
+function keyUsers(store: ClusterDocument): Required<Pick<Backend, 'sign' | 'filesToken'>> & { forgetKey: () => void } {
+  let known: { text: string; sign: Sign } | undefined
+  const read = async (): Promise<NonNullable<typeof known>> => {
+    const text = (await store.read()) ?? ''
+    return { text, sign: await parseSigner(text) }
+  }
+  return {
+    sign: async (claims) => await (known ??= await read()).sign(claims),
+    filesToken: async (session) => filesToken((known ??= await read()).text, session),
+    forgetKey: () => (known = undefined),
+  }
+}
+
+async function parseSigner(text: string): Promise<Sign> {
   const jwk = JSON.parse(text) as { kid: string }
   return await createSigner(jwk, jwk.kid)
 }

@@ -2,7 +2,7 @@
 // The portal's store of testers' files on a cluster. It asks the operator for a pod on their volume, and keeps that pod
 // while it is used, because a start takes seconds and `nestri results` reads many files.
 
-import type { ContentRange } from '@nestri/homes/results'
+import type { ContentRange } from '@nestri/protocol/library'
 import { ResultsClient, ResultsRefusal } from './http.ts'
 
 const LINGER_MS = 120_000

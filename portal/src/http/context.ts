@@ -22,6 +22,8 @@ import type { Change, Library } from '../state/library.ts'
 import type { PortalMetrics } from '../state/metrics.ts'
 import type { Turns } from '../state/turns.ts'
 import type { Warnings } from '../state/warnings.ts'
+import type { FileUploads } from '../testers/file-uploads.ts'
+import type { ResultFiles } from '../testers/files.ts'
 import type { Results } from '../testers/results.ts'
 import { findToken, TOKEN_PREFIX, tokenCreators } from '../testers/tokens.ts'
 import type { Exchange } from './exchange.ts'
@@ -45,6 +47,8 @@ export interface Services {
   /** The testers whose Play is being stored. */
   testerTurns: Turns
   results: Results
+  resultFiles: ResultFiles
+  fileUploads: FileUploads
   oidc: Oidc | undefined
   now: () => number
   log: Logger

@@ -35,6 +35,7 @@ import type { TesterCommand } from './tester-commands.ts'
 export type MemberCommand = Exclude<
   Command,
   | keyof typeof publicCommands
+  | 'add-result-files'
   | SavesCommand
   | PairingCommand
   | ProgramCommand

@@ -124,6 +124,12 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'revoke-test-link': [PLAYTESTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'list-test-links': [PLAYTESTS, {}, 'ok'],
   'list-results': [PLAYTESTS, {}, 'ok'],
+  'result-file': [PLAYTESTS, {}, 'ERR_NO_RESULT_FILE'],
+  'add-result-files': [
+    ANYBODY,
+    { session: 'portal-0123456789ab', token: '', files: [], note: '', offset: 0, data: '' },
+    'ERR_NOT_ALLOWED',
+  ],
   'add-test-token': [HOSTS, { name: 'another' }, 'ok'],
   'revoke-test-token': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'edit-person': [HOSTS, { person: 'ada', role: 'host' }, 'ok'],

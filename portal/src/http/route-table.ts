@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every route below `/portal/`, with who may call it, how large its body may be, and how often. routes.ts enforces it.
 
-import { MAX_COVER_CHARS, UPLOAD_PART_BYTES } from '@nestri/protocol/library'
+import { MAX_COVER_CHARS, RESULT_PART_BYTES, UPLOAD_PART_BYTES } from '@nestri/protocol/library'
 import type { Command, GetPath } from '@nestri/protocol/library'
 import type { SignInMethod } from '../state/metrics.ts'
 import type { RateName } from './rates.ts'
@@ -71,6 +71,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'test-pass': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true }),
   'end-test': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true, fromMemory: true }),
   'rate-test': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true, maxBodyChars: 2 * BODY_CHARS }),
+  'add-result-files': post('anybody', 'unlimited', { isQuiet: true, maxBodyChars: 1.5 * RESULT_PART_BYTES }),
   switch: post('device', 'commands', { fromMemory: true }),
   lock: post('device', 'unlimited', { fromMemory: true }),
   'sign-out': post('signed-in', 'unlimited', { fromMemory: true }),
@@ -129,6 +130,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'revoke-test-link': post('playtest', 'unlimited', { fromMemory: true }),
   'list-test-links': post('playtest', 'unlimited'),
   'list-results': post('playtest', 'unlimited'),
+  'result-file': get('playtest', 'unlimited', { isQuiet: true }),
   'add-test-token': post('host', 'unlimited'),
   'revoke-test-token': post('host', 'unlimited', { fromMemory: true }),
   'edit-person': post('host', 'unlimited'),

@@ -4,6 +4,7 @@
 import { ERRORS, NestriError, parseMessage } from '@nestri/protocol'
 import {
   accountCommands,
+  collectorCommands,
   gatewayCommands,
   hostCommands,
   playerCommands,
@@ -37,6 +38,7 @@ import { PLAYTEST_HANDLERS } from './playtest-commands.ts'
 import { PROGRAM_HANDLERS } from './program-commands.ts'
 import { PROVIDER_ROUTES } from './provider-routes.ts'
 import { PUBLIC_HANDLERS } from './public-commands.ts'
+import { addResultFiles, serveResultFile } from './result-file-routes.ts'
 import { findRoute, needsSignIn, ROUTES } from './route-table.ts'
 import type { RoutePath } from './route-table.ts'
 import { SAVES_HANDLERS, serveSavesFile } from './saves-commands.ts'
@@ -50,6 +52,7 @@ const SCHEMAS = {
   ...accountCommands,
   ...hostCommands,
   ...gatewayCommands,
+  ...collectorCommands,
 }
 /** Refusals with these codes stay out of the audit log, because they say nothing about a person or a secret. */
 const UNAUDITED_CODES = /^ERR_(TOO_OFTEN|SIGNED_OUT|PROFILE_LOCKED|PORTAL_ORIGIN|PAIRING_GONE|MESSAGE_)/
@@ -63,6 +66,7 @@ const GET_HANDLERS: Record<GetPath, (context: Context, url: URL, streams: Stream
   'covers/:id': async (context, { pathname }) =>
     await serveCover(context, pathname.slice(`${PORTAL_PATH}covers/`.length)),
   'saves-file': (context, { searchParams }) => serveSavesFile(context, searchParams.get('job') ?? ''),
+  'result-file': serveResultFile,
   events: (context, { searchParams }, streams) => {
     renewDevice(context)
     const { request, response } = context.exchange
@@ -129,6 +133,7 @@ async function runCommand(context: Context, command: Command): Promise<object> {
   if (isKeyOf(PUBLIC_HANDLERS, command)) return await PUBLIC_HANDLERS[command](body, context)
   if (isKeyOf(TESTER_HANDLERS, command)) return await TESTER_HANDLERS[command](body, context)
   if (isKeyOf(PLAYTEST_HANDLERS, command)) return await PLAYTEST_HANDLERS[command](body, context)
+  if (command === 'add-result-files') return await addResultFiles(body, context)
   return await runMemberCommand(command, body, context)
 }
 

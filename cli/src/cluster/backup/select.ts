@@ -8,6 +8,7 @@ import { INSTANCE_LABEL, RELAY_LABEL, ROOM_LABEL } from '@nestri/operator/api/la
 import { RELAYS } from '@nestri/operator/api/relay'
 import { ROOMS } from '@nestri/operator/api/room'
 import type { Room } from '@nestri/operator/api/room'
+import { holdsResultFiles } from '@nestri/operator/api/home-jobs'
 import type { PersistentVolumeClaim, Service } from '@nestri/operator/kube/objects'
 import { SESSION_ROOM } from '@nestri/protocol/library'
 import {
@@ -110,7 +111,7 @@ function holdsState(child: Saved): boolean {
       // Its node ports are in links.
       return (child as Service).spec?.type !== 'ClusterIP'
     default:
-      return child.kind === CLAIMS.kind && !(RELAY_LABEL in labels)
+      return child.kind === CLAIMS.kind && !(RELAY_LABEL in labels) && !holdsResultFiles(child)
   }
 }
 

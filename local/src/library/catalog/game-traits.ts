@@ -19,6 +19,7 @@ type Traits = Pick<
   | 'pauseSeconds'
   | 'maxSize'
   | 'testProblem'
+  | 'collects'
 >
 
 /** RetroArch's bare menu does not count as emulated, because it has no state to continue from. */
@@ -39,5 +40,6 @@ export function gameTraits(spec: NestriGameSpec): Traits {
     pauseSeconds: pauseSecondsOf(session),
     maxSize: maxVideoSize(room),
     testProblem: testProblem(spec, room),
+    ...(spec.collect && { collects: spec.collect }),
   }
 }

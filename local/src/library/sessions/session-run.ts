@@ -26,7 +26,8 @@ import type { Installs } from '../install/installs.ts'
 import { requireSpace } from '../storage/disk-space.ts'
 import { withMissingRoms } from './missing-roms.ts'
 import { sessionFailure } from './session-failure.ts'
-import { buildOf, testerSandbox } from './tester-session.ts'
+import { buildOf, collectAtEnd, testerSandbox } from './tester-session.ts'
+import type { OnFiles } from './tester-session.ts'
 
 export interface SessionOptions {
   host: Host
@@ -58,10 +59,10 @@ export class SessionRun {
   #crashOutput: string[] = []
   #installer: InstallerSession | undefined
 
-  constructor(wish: Wish, options: SessionOptions) {
+  constructor(wish: Wish, options: SessionOptions, onFiles: OnFiles) {
     this.#options = options
     this.#wish = wish
-    this.done = this.#run(wish).then(
+    this.done = this.#run(wish, onFiles).then(
       () => this.#installer?.end(),
       (error: unknown) => this.#fail(error),
     )
@@ -91,7 +92,7 @@ export class SessionRun {
     this.#game?.kill()
   }
 
-  async #run(wish: Wish): Promise<void> {
+  async #run(wish: Wish, onFiles: OnFiles): Promise<void> {
     const { host, catalog, installs, config, args, screen, scratchFolder } = this.#options
     await catalog.recheck(wish.game)
     const installer = installs.installerOf(wish.game)
@@ -111,7 +112,7 @@ export class SessionRun {
     if (args.limits['free-disk'] !== Infinity) await requireSpace([config.dataFolder, join(config.dataFolder, 'homes')])
     const policy = catalog.sandboxes?.policyOf(game)
     const sandbox = wish.isTester ? testerSandbox(game.spec, policy) : policy
-    if (wish.isTester) this.#build = await buildOf(room.spec)
+    if (wish.isTester) this.#build = await buildOf(room.spec, `${config.path}:/usr/games`)
     await using run = new GameRun({
       room: await withMissingRoms(room, game, homePlaces(config.dataFolder, wish.home).home),
       wish,
@@ -131,6 +132,7 @@ export class SessionRun {
     run.on('wait', () => this.#set({ step: 'volume', detail: 'Another room is using your saved games.' }))
     this.#followGame(run, launchCommand(room.spec, args.display).length > 0)
     await run.prepare()
+    await using _files = collectAtEnd(run, game.spec, wish, onFiles)
     if (run.sandbox !== undefined) screen.status(run.sandbox.summary)
     this.#set({ step: 'game' })
     await run.play(host, { uid: wish.room, runId: `${host.input.runId}-${wish.room}` })

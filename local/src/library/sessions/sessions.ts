@@ -8,9 +8,12 @@ import type { EncoderInfo } from '@nestri/protocol'
 import { wishList } from '@nestri/protocol/library'
 import { SessionRun } from './session-run.ts'
 import type { SessionOptions } from './session-run.ts'
+import type { OnFiles } from './tester-session.ts'
 
 export class Sessions implements DocumentStore, AsyncDisposable {
   readonly name = 'the list of sessions'
+  /** Gets the files of a tester's session. */
+  onFiles: OnFiles = () => undefined
   readonly #options: SessionOptions
   readonly #runs = new Map<string, SessionRun>()
   #text: string | undefined
@@ -31,7 +34,7 @@ export class Sessions implements DocumentStore, AsyncDisposable {
     const { sessions } = parseMessage(wishList, text, Infinity)
     this.#text = text
     for (const wish of sessions)
-      if (!this.#runs.has(wish.room)) this.#runs.set(wish.room, new SessionRun(wish, this.#options))
+      if (!this.#runs.has(wish.room)) this.#runs.set(wish.room, new SessionRun(wish, this.#options, this.onFiles))
     for (const [room, run] of this.#runs) {
       if (sessions.some((wish) => wish.room === room)) continue
       run.end()

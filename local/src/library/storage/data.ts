@@ -3,7 +3,8 @@
 
 import { appendFileSync, renameSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
-import type { DocumentStore, HomeJobs } from '@nestri/portal'
+import { ResultFolder } from '@nestri/homes/results'
+import type { DocumentStore, HomeJobs, ResultStore } from '@nestri/portal'
 import type { AuditEntry } from '@nestri/protocol/library'
 import { ExitError, lockFile, makeFolder } from '@nestri/runtime'
 import type { LaunchConfig } from '../../config.ts'
@@ -20,6 +21,7 @@ const MAX_LOG_BYTES = 10 * 1024 * 1024
 export interface LibraryData extends AsyncDisposable {
   people: DocumentStore
   results: DocumentStore
+  resultStore: ResultStore
   homes: () => Promise<string[]>
   homeJobs: HomeJobs
   scratchFolder: string
@@ -47,6 +49,7 @@ export async function openData({ dataFolder, path }: LaunchConfig, freeDisk: num
   return {
     people: reservedFile(name),
     results: plainFile(join(folder, 'results.json')),
+    resultStore: new ResultFolder(join(folder, 'result-files'), freeDisk),
     homes: homeJobs.list,
     homeJobs,
     scratchFolder,

@@ -68,7 +68,10 @@ export function collectorParts(pod: {
     imagePullPolicy: config.imagePullPolicy,
     restartPolicy: 'Always',
     args: ['collect-files', literal(JSON.stringify(job))],
-    env: [{ name: COLLECTOR_TOKEN.variable, valueFrom: { secretKeyRef } }],
+    env: [
+      { name: COLLECTOR_TOKEN.variable, valueFrom: { secretKeyRef } },
+      { name: 'NVIDIA_VISIBLE_DEVICES', value: 'void' },
+    ],
     resources: collection.resources,
     volumeMounts: [{ name: 'home', mountPath: HOME_DIR }],
   }

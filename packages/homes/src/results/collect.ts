@@ -3,9 +3,8 @@
 
 import fs from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
-import { formatBytes } from '@nestri/protocol/library'
-import { cleanFileName, RESULT_FILE_LIMITS, withCleanNames } from './result-files.ts'
-import type { ResultOffer } from './result-files.ts'
+import { cleanFileName, formatBytes, RESULT_FILE_LIMITS, withCleanNames } from '@nestri/protocol/library'
+import type { ResultOffer } from '@nestri/protocol/library'
 import { Folder } from '../files/folder.ts'
 import { attempt } from '../files/problems.ts'
 import { BESIDE_FOLDER } from '../files/rules.ts'

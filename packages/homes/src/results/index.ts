@@ -3,4 +3,3 @@
 
 export * from './collect.ts'
 export * from './result-folder.ts'
-export * from './result-files.ts'

@@ -7,19 +7,12 @@ import { open, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { SESSION_ROOM } from '@nestri/protocol/library'
+import type { ContentRange } from '@nestri/protocol/library'
 import { makeFolder } from '@nestri/runtime'
 import { codeOf } from '../files/problems.ts'
 import { keepingReserve } from '../space.ts'
 
 const DRAFT_SUFFIX = '.part'
-
-/** A part of a session's content. `allBytes` is the size of the whole, as its record has it. */
-export interface ContentRange {
-  session: string
-  start: number
-  bytes: number
-  allBytes: number
-}
 
 /** Calls of `put` and `retain` must not overlap. */
 export class ResultFolder {

@@ -8,6 +8,18 @@ export const libraryErrors = {
     status: 503,
     retry: true,
   },
+  ERR_FILES_OPENING: {
+    message: "the volume with testers' files is still being opened",
+    hint: 'Try again in a moment.',
+    status: 503,
+    retry: true,
+  },
+  ERR_NO_RESULT_FILE: {
+    message: 'this session has no such file',
+    hint: 'Its record says if its files were dropped.',
+    status: 404,
+    retry: false,
+  },
   ERR_PORTAL_BUSY: {
     message: 'the server is busy',
     hint: 'Try again in a moment.',

@@ -5,7 +5,15 @@ import type { Command } from './commands.ts'
 
 /** The routes below `/portal/` that are read with GET. */
 export type GetPath =
-  'me' | 'events' | 'game' | 'covers/:id' | 'saves-file' | 'oidc-login' | 'oidc-callback' | 'proxy-login'
+  | 'me'
+  | 'events'
+  | 'game'
+  | 'covers/:id'
+  | 'saves-file'
+  | 'result-file'
+  | 'oidc-login'
+  | 'oidc-callback'
+  | 'proxy-login'
 
 /** Any route may be refused, and so be logged. The page's table of sentences must have each of these. */
 export type AuditAction = Command | GetPath | 'session-start' | 'session-end' | 'host-link' | 'expire-person'

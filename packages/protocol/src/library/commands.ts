@@ -15,6 +15,7 @@ import { accountPartyCommands, publicPartyCommands } from './party.ts'
 import type { PartyResults } from './party.ts'
 import { installConfirmation, installRequest, program } from './programs.ts'
 import type { InstallerList, ProgramFacts, ProgramList } from './programs.ts'
+import type { collectorCommands } from './result-files.ts'
 import { NETWORKS } from './sandbox.ts'
 import { accountSavesCommands, hostSavesCommands, playerSavesCommands, savesLimits } from './saves.ts'
 import type { SavesResults } from './saves.ts'
@@ -299,6 +300,7 @@ type Schemas = typeof publicCommands &
   typeof accountCommands &
   typeof hostCommands &
   typeof testerCommands &
+  typeof collectorCommands &
   typeof gatewayCommands
 export type Command = keyof Schemas
 export type CommandBody<C extends Command> = v.InferOutput<Schemas[C]>

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // The files that are collected from a tester's session (ADR 73): their limits, their names, and how they reach the portal.
 
+import * as v from 'valibot'
+import { shortText } from '../messages/message.ts'
+import { SESSION_ROOM } from './wishes.ts'
+
 const MIB = 2 ** 20
 
 export const RESULT_FILE_LIMITS = {
   files: 20,
-  sessionBytes: (32 * MIB) as number,
+  sessionBytes: 32 * MIB,
   /** Of a longer text file, only the end is kept, so that a log leaves space for a dump. */
-  textBytes: (8 * MIB) as number,
+  textBytes: 8 * MIB,
   /** Beyond one of these two, the files of the oldest sessions are dropped. */
-  allBytes: (2_048 * MIB) as number,
+  allBytes: 2_048 * MIB,
   days: 30,
   noteChars: 600,
 } as const
@@ -30,6 +34,30 @@ export interface ResultOffer {
   files: ResultFile[]
   /** Sentences on what is missing. */
   note: string
+}
+
+/** A part of a session's content. `allBytes` is the size of the whole, as its record has it. */
+export interface ContentRange {
+  session: string
+  start: number
+  bytes: number
+  allBytes: number
+}
+
+export const collectorCommands = {
+  /** Each part repeats the offer. One with the offset 0 begins the upload again. */
+  'add-result-files': v.object({
+    session: v.pipe(v.string(), v.regex(SESSION_ROOM)),
+    token: shortText,
+    files: v.pipe(
+      v.array(v.object({ name: shortText, bytes: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) })),
+      v.maxLength(RESULT_FILE_LIMITS.files),
+    ),
+    note: v.pipe(v.string(), v.maxLength(RESULT_FILE_LIMITS.noteChars)),
+    offset: v.pipe(v.number(), v.safeInteger(), v.minValue(0)),
+    /** In base64. */
+    data: v.string(),
+  }),
 }
 
 /** A name that is harmless in a folder of any system, on a page and in a terminal. It keeps such a name as it is. */

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The two routes of testers' files: a session's collector sends them, and a host or a token for playtests gets one.
+
+import { pipeline } from 'node:stream/promises'
+import { NestriError } from '@nestri/protocol'
+import type { CommandBody } from '@nestri/protocol/library'
+import { hashOf } from '@nestri/runtime'
+import type { Context } from './context.ts'
+
+/** A relay gives a silent request up after 15 s, and a cluster may need longer to attach the volume. */
+const OPEN_WITHIN_MS = 10_000
+
+/** The token has 256 bits, so guesses need no limit. @throws {NestriError} ERR_NOT_ALLOWED or ERR_LIBRARY_STATE */
+export async function addResultFiles(body: CommandBody<'add-result-files'>, context: Context): Promise<object> {
+  const { backend, results, fileUploads, now } = context
+  const token = await backend.filesToken?.(body.session)
+  // Comparing hashes tells nothing about the token by its time.
+  if (token === undefined || hashOf(token) !== hashOf(body.token))
+    throw new NestriError('ERR_NOT_ALLOWED', { detail: "only a session's collector can add files to it" })
+  // A portal that has just started may not have read its records.
+  if (results.get(body.session) === undefined) await results.list()
+  if (results.get(body.session) !== undefined) fileUploads.receive(body, now())
+  return {}
+}
+
+/** A browser saves this type whatever the content, and the relay adds `nosniff` and a sandbox. */
+export async function serveResultFile({ resultFiles, exchange, log }: Context, { searchParams }: URL): Promise<void> {
+  const [session, name] = [searchParams.get('session') ?? '', searchParams.get('name') ?? '']
+  await resultFiles.read({ session, name }, OPEN_WITHIN_MS, async (chunks, bytes) => {
+    exchange.response.writeHead(200, { 'content-type': 'application/octet-stream', 'content-length': bytes })
+    // The browser notices a short file by its length.
+    await pipeline(chunks, exchange.response).catch((error: unknown) =>
+      log.debug({ err: error }, 'download broken off'),
+    )
+  })
+  exchange.target = `${name} of ${session}`
+}
