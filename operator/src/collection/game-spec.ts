@@ -48,6 +48,7 @@ export function gameSpec(spec: NestriCollectionSpec, rom: VolumeRom, overrides: 
     system: rom.system,
     description: rom.description,
     needsKeyboard: rom.needsKeyboard,
+    ...(rom.pc?.collect && { collect: rom.pc.collect }),
     groups,
     home: spec.home,
     room: withSeats(room, overrides.seatsOf(rom)),

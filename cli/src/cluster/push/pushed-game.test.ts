@@ -10,7 +10,7 @@ import { after, test } from 'node:test'
 import { listBuild } from './build-folder.ts'
 import { hasVersion, libraryFolders, versionedWrapper } from './build-layout.ts'
 import type { Patterns } from './left-out.ts'
-import { findGame, type GameChoices } from './pushed-game.ts'
+import { findGame, type GameChoices, objectsOf } from './pushed-game.ts'
 
 const top = fs.mkdtempSync(join(tmpdir(), 'nestri-layout-'))
 after(() => fs.rmSync(top, { recursive: true }))
@@ -51,6 +51,8 @@ test('an invalid nestri-game.json stops the push with its cause, whatever names 
     ['// a comment\n{}', /nestri-game.json is broken/],
     ['', /nestri-game.json is broken/],
     ['{"title": null}', /nestri-game.json is broken: title must be a text/],
+    ['{"collect": ["%APPDATA%/a.log"]}', /collect.0 must begin in the game's folder/],
+    ['{"collect": ["~/a", "logs/../../a"]}', /collect.1 must not have \.\. in it/],
     ['{"startFolder": "gone"}', /the start folder gone is not in/],
   ] as const) {
     fs.writeFileSync(join(folder, 'nestri-game.json'), json)
@@ -59,6 +61,13 @@ test('an invalid nestri-game.json stops the push with its cause, whatever names 
   }
   fs.writeFileSync(join(folder, 'nestri-game.json'), '{"program": "gone"}')
   await assert.rejects(gameIn(folder), /the program gone is not in/)
+})
+
+test('the files to collect go from nestri-game.json into the game', async () => {
+  const [folder, collect] = [build('collecting', ['racer']), ['~/*.dmp', 'C:/a.log', 'logs']]
+  fs.writeFileSync(join(folder, 'nestri-game.json'), JSON.stringify({ collect }))
+  const objects = objectsOf(await gameIn(folder), { image: 'racer:1', bytes: 1 })
+  assert.partialDeepStrictEqual(objects, [{ kind: 'NestriGame', spec: { collect } }])
 })
 
 test('a script with CRLF, an ignored field and a file in the way of a mount each get a warning', async () => {

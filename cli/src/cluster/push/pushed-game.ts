@@ -25,6 +25,7 @@ export interface PushedGame extends GameChoices {
   title: string
   program: string
   room: PcRoom
+  collect?: string[] | undefined
   /** What may keep the game from running as its author expects. */
   warnings: string[]
   cover: Buffer | undefined
@@ -61,6 +62,7 @@ export async function findGame(folder: string, listing: Listing, choices: GameCh
     title: titleText(choices.title ?? '') || (isPlain ? choices.name : title),
     program: launch.program,
     room,
+    collect: game.collect,
     warnings: warningsOf(listing, game, launch.program),
     cover: image === undefined || choices.isRoom ? undefined : await smallCover(image),
   }
@@ -137,7 +139,7 @@ function warningsOf({ entries }: Listing, { gameFile }: PcGame, program: string)
 
 /** A NestriRoom, or a NestriGame after its cover. Pure. */
 export function objectsOf(game: PushedGame, { image, bytes }: { image: string; bytes: number }): object[] {
-  const { name, title, pullSecret, cover } = game
+  const { name, title, pullSecret, cover, collect } = game
   const { flavor, launchCommand, workingDirectory, env, pauseWithoutPlayers } = game.room
   const pullSeconds = 60 * Math.floor(bytes / PULL_BYTES_PER_SECOND / 60)
   const startSeconds = Math.min(MAX_START_SECONDS, NESTRI_ROOM_DEFAULT_SPEC.session.startTimeoutSeconds + pullSeconds)
@@ -163,6 +165,6 @@ export function objectsOf(game: PushedGame, { image, bytes }: { image: string; b
   const metadata = { name, annotations: { [COVER_ANNOTATION]: cover ? crc32(cover).toString(36) : '' } }
   return [
     ...(cover ? [coverObject({ name }, cover)] : []),
-    { apiVersion, kind: 'NestriGame', metadata, spec: { title, room } },
+    { apiVersion, kind: 'NestriGame', metadata, spec: { title, ...(collect && { collect }), room } },
   ]
 }

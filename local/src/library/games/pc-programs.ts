@@ -164,9 +164,10 @@ async function reread(last: PcGame, record: PcRecord | undefined): Promise<PcGam
 }
 
 function localGame(id: string, { found, record = {}, game }: Listed, places: ProgramPlaces): LocalGame {
-  const { folder, launch, icon } = game
+  const { folder, launch, icon, collect } = game
   const cover = found.cover ?? found.pc.cover
-  const bare = { ...gameOf({ ...found, command: [], cover: cover ?? icon }, id), isPcGame: true, hasIcon: !cover }
+  const plain = gameOf({ ...found, command: [], cover: cover ?? icon }, id)
+  const bare = { ...plain, spec: { ...plain.spec, ...(collect && { collect }) }, isPcGame: true, hasIcon: !cover }
   const roomOf = (one: PcLaunch): PcRoom => {
     const emulator = one.emulator && findProgram(one.emulator, places.path) ? one.emulator : undefined
     // Without the emulator, Wine runs the game's own build of it. With it, this machine needs no Wine.

@@ -36,6 +36,8 @@ export interface GameFile extends Launch {
   language?: string | undefined
   /** Runs instead of `program`, with the same arguments. */
   emulator?: PcEmulator | undefined
+  /** As `spec.collect` of a NestriGame. */
+  collect?: string[] | undefined
   /** The fields that have an unknown name or value. */
   ignoredFields?: string[]
 }
@@ -49,12 +51,27 @@ export interface Manifest {
 }
 
 const text = v.optional(v.string('must be a text'))
+/** The rules of `spec.collect` in crds/nestrigame.yaml. */
+export const collectPaths: v.GenericSchema<string[]> = v.pipe(
+  v.array(
+    v.pipe(
+      v.string('must be a text'),
+      v.maxLength(200, 'must have at most 200 characters'),
+      v.excludes('\\', 'must be written with /, also for a Windows game'),
+      v.regex(/^(~\/|c:\/|[^/~%$](?!:))/i, "must begin in the game's folder, with ~/ in its home, or with C:/"),
+      v.check((path) => !path.split('/').includes('..'), 'must not have .. in it'),
+    ),
+    'must be a list of paths',
+  ),
+  v.maxLength(16, 'must have at most 16 paths'),
+)
 const gameFile = v.object(
   {
     title: text,
     program: text,
     arguments: v.optional(v.array(v.string('must be a text'), 'must be a list of texts')),
     startFolder: text,
+    collect: v.optional(collectPaths),
     // Release 0.3.0 accepted any value in these fields.
     language: v.fallback(text, undefined),
     emulator: v.fallback(v.optional(v.picklist(EMULATORS)), undefined),

@@ -52,6 +52,8 @@ export interface PcGame {
   needsChoice: boolean
   /** What is wrong with `nestri-game.json`, even if the host's choice lets the game start. */
   gameFile: { problem: string | undefined; ignoredFields: string[] }
+  /** The files that it names for testers' sessions. */
+  collect?: string[]
   /** The absolute path of an image. */
   cover: string | undefined
   /** For want of a cover: the absolute path of a file for `readIcon`. */
@@ -88,10 +90,7 @@ export async function readPcGame(path: string, choice: Launch = {}): Promise<PcG
     problem: isPlayable ? undefined : launch,
     candidates: isPlayable ? [] : pathsOf(search.candidates),
     needsChoice: search.candidates.length > 0 && launch === missingProgram({ folder, search }),
-    gameFile:
-      own instanceof Error
-        ? { problem: own.message, ignoredFields: [] }
-        : { problem: undefined, ignoredFields: own.ignoredFields ?? [] },
+    ...fileFields(own),
     cover,
     icon: cover === undefined ? await iconOf(folder, search.icon, isPlayable ? launch : undefined) : undefined,
     stamps: folder.stamps,
@@ -202,6 +201,12 @@ function missingProgram({ folder, search: { candidates, rejected } }: Reading): 
   if (candidates.length > 0) return `it has several programs, so the host has to choose one: ${named}${more}`
   const [first] = rejected
   return failureOf(folder) ?? (first ? rejection(first) : 'no program for Windows or Linux was found in its folder')
+}
+
+function fileFields(own: GameFile | Error): Pick<PcGame, 'gameFile' | 'collect'> {
+  if (own instanceof Error) return { gameFile: { problem: own.message, ignoredFields: [] } }
+  const { ignoredFields = [], collect } = own
+  return { gameFile: { problem: undefined, ignoredFields }, ...(collect && { collect }) }
 }
 
 async function coverOf(folder: GameFolder): Promise<string | undefined> {

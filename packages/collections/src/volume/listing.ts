@@ -3,7 +3,7 @@
 // answer holds only text, names of cores and paths inside the volume.
 
 import * as v from 'valibot'
-import { EMULATORS } from '../pc/manifests.ts'
+import { collectPaths, EMULATORS } from '../pc/manifests.ts'
 import type { PcLaunch } from '../pc/pc-game.ts'
 import type { PcChoice } from '../pc/pc-room.ts'
 import { PROGRAM_KINDS } from '../pc/program.ts'
@@ -59,7 +59,7 @@ export interface VolumeRom extends GameFiles {
   /** Changes with the cover's file. */
   coverVersion?: string | undefined
   /** Set for a PC game. Without `launch` it cannot start, and `candidate` may be a program to choose. */
-  pc?: { launch?: PcLaunch | undefined; candidate?: string | undefined } | undefined
+  pc?: { launch?: PcLaunch | undefined; candidate?: string | undefined; collect?: string[] | undefined } | undefined
 }
 
 /** Folders with the same owner, group and mode, which other users may not pass. */
@@ -176,7 +176,9 @@ export const volumeRom: v.GenericSchema<unknown, VolumeRom> = v.object({
   description: v.optional(text(400)),
   problem: v.optional(text(MAX_PROBLEM_CHARS)),
   coverVersion: v.optional(text(16)),
-  pc: v.optional(v.object({ launch: v.optional(pcLaunch), candidate: v.optional(path) })),
+  pc: v.optional(
+    v.object({ launch: v.optional(pcLaunch), candidate: v.optional(path), collect: v.optional(collectPaths) }),
+  ),
 })
 
 export const volumeListing: v.GenericSchema<unknown, VolumeListing> = v.object({

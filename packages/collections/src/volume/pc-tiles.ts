@@ -89,7 +89,11 @@ async function tileOf(game: PcGame, context: TileContext): Promise<Tile> {
     hasUnknownPlayers: true as const,
     needsKeyboard: false,
     problem,
-    pc: { launch: problem === undefined ? game.launch : undefined, candidate: game.candidates[0] },
+    pc: {
+      launch: problem === undefined ? game.launch : undefined,
+      candidate: game.candidates[0],
+      ...(game.collect && { collect: game.collect }),
+    },
   }
   const contentOf: Tile['contentOf'] = async (sampler) => {
     const { content, stamps } = await fingerprint(game.folder, sampler)
