@@ -28,7 +28,7 @@ import {
   until,
   urlOf,
 } from '../support/library/pages.ts'
-import { FOR_MEMBERS, newLink, recordsOf, watchTexts } from '../support/library/testers.ts'
+import { FOR_MEMBERS, newLink, recordsOf, watchTexts } from './testers.support.ts'
 
 const skip = enterOwnNetwork(import.meta.url)
 /** The test's own address in its network. */

@@ -25,7 +25,7 @@ import {
   urlOf,
 } from '../support/library/pages.ts'
 import { gameObject, MARKUP, SMALL_ROOM } from '../support/library/site.ts'
-import { FOR_MEMBERS, newLink, recordsOf, watchTexts } from '../support/library/testers.ts'
+import { FOR_MEMBERS, newLink, recordsOf, watchTexts } from './testers.support.ts'
 
 const TITLE = `Doom ${MARKUP}`
 const CRASH = `chocolate-doom -iwad /usr/share/games/doom/freedoom1.wad -window -geometry 320x240 -warp 1 1 -nomonsters &

@@ -3,7 +3,7 @@
 
 import type { CommandBody, TestResult } from '@nestri/protocol/library'
 import type { Page } from 'playwright-core'
-import { command, urlOf } from './pages.ts'
+import { command, urlOf } from '../support/library/pages.ts'
 
 /** What a member may read, and is false or useless for a tester. */
 export const FOR_MEMBERS: RegExp =
