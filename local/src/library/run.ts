@@ -153,11 +153,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
     coverFetches: stack.use(new CoverFetches({ ...parts, scan })),
     games: () => installs.games,
     gatewayAddress: () => moonlight?.address,
-    people: data.people,
-    results: data.results,
-    resultStore: data.resultStore,
-    homes: data.homes,
-    homeJobs: data.homeJobs,
+    ...storesOf(data),
     diskWarning: watchSpace([config.dataFolder, join(config.dataFolder, 'homes')], signal),
     sessions,
     rooms: () => sessions.rooms,
@@ -226,6 +222,16 @@ async function openPortal(
   // It is closed after the portal, which can then end no more sessions.
   const open = stack.use(await data.openSessions((result) => portal.openRecords(result)))
   return stack.use(portal)
+}
+
+function storesOf({
+  people,
+  results,
+  resultStore,
+  homes,
+  homeJobs,
+}: LibraryData): Pick<Backend, keyof Backend & keyof LibraryData> {
+  return { people, results, resultStore, homes, homeJobs }
 }
 
 function backendOf(

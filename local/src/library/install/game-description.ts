@@ -3,7 +3,7 @@
 
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { findStartBatch, readList, readPcGame } from '@nestri/collections'
+import { collectPaths, findStartBatch, readList, readPcGame } from '@nestri/collections'
 import type { PcLaunch } from '@nestri/collections'
 import { addRegistryChanges, Folder, REGISTRY_CHANGES, SETUP_FOLDER } from '@nestri/homes'
 import * as v from 'valibot'
@@ -20,6 +20,7 @@ const gameFile = v.pipe(
   v.object({
     title: text,
     language: v.fallback(text, undefined),
+    collect: v.optional(collectPaths),
     program: text,
     arguments: v.optional(v.array(v.string())),
     startFolder: text,
@@ -50,10 +51,10 @@ export async function describeGame(folder: string, description: Description): Pr
     gameFile,
     isFile && (await readList(join(folder, name), MAX_GAME_FILE_BYTES).catch(() => '')),
   )
-  const { title, language, ...ownStart } = read.success ? read.output : {}
+  const { title, language, collect, ...ownStart } = read.success ? read.output : {}
   const common = { title: description.title ?? title, language: (description.language ?? language) || undefined }
   const write = async (start: object): Promise<void> =>
-    await replaceEntry(root, name, `${JSON.stringify({ ...common, ...start }, undefined, 2)}\n`)
+    await replaceEntry(root, name, `${JSON.stringify({ ...common, ...start, collect }, undefined, 2)}\n`)
   for (const start of await startsOf(folder, ownStart, description)) {
     await write(start)
     const { launch } = await readPcGame(folder)
