@@ -3,7 +3,14 @@
 
 import { NestriError } from '@nestri/protocol'
 import { codecChoice, exceededVideoLimit } from '@nestri/protocol/library'
-import type { Command, CommandBody, PairingCommand, publicCommands, SavesCommand } from '@nestri/protocol/library'
+import type {
+  Command,
+  CommandBody,
+  PairingCommand,
+  playtestCommands,
+  publicCommands,
+  SavesCommand,
+} from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import { admitMember } from '../core/admissions.ts'
 import { confirmedBy, creatorsOf, previewRemoval, revoke } from '../core/creators.ts'
@@ -28,7 +35,6 @@ import { applyChange, authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
 import type { CoverCommand } from './cover-commands.ts'
 import { storeCover } from './covers.ts'
-import type { PlaytestCommand } from './playtest-commands.ts'
 import type { ProgramCommand } from './program-commands.ts'
 import type { TesterCommand } from './tester-commands.ts'
 
@@ -41,7 +47,7 @@ export type MemberCommand = Exclude<
   | ProgramCommand
   | CoverCommand
   | TesterCommand
-  | PlaytestCommand
+  | keyof typeof playtestCommands
 >
 
 interface Change extends Context, Caller {

@@ -8,7 +8,7 @@ import { applyChange, authorizePlaytest } from './context.ts'
 import type { Context } from './context.ts'
 import { describe } from './member-commands.ts'
 
-export type PlaytestCommand = keyof typeof playtestCommands
+type PlaytestCommand = keyof typeof playtestCommands
 
 /** A change checks the rights again, because an earlier one in the queue may have taken them away. */
 export const PLAYTEST_HANDLERS: {

@@ -111,7 +111,8 @@ export class Results extends EventEmitter<Events> {
     if (test === undefined) return
     const record = this.#update(test)
     record.end = test.end
-    const why = reason === 'failed' ? [detail, hint].filter(Boolean).join(' ') : ''
+    // The hint guesses why a game does not start, which misleads after it has run.
+    const why = reason === 'failed' ? [detail, test.end !== 'crashed' && hint].filter(Boolean).join(' ') : ''
     if (why !== '') record.detail = printable(why).slice(0, MAX_DETAIL_CHARS).toWellFormed()
     this.#running.delete(test.session)
     this.#changed()
