@@ -31,7 +31,7 @@ test("restores every file, odd names, links and overlayfs's markers, and leaves 
     mkdir -p homes/ada/a/Cache homes/ada/a/.cache; touch homes/ada/a/Cache/save homes/ada/a/.cache/save
     cd homes/ada; ln -s /etc outside; touch -- --help game.lock "$(printf 'a\\nb\\351')"; chmod 700 game.lock`)
   const expected = it.contents('old/nestri')
-  it.sh(`cd old/nestri; for part in programs sandbox/cache library/scratch layers/ada/doom/work homes/ada/.cache homes/ada/a/b/shadercache; do mkdir -p $part; touch $part/x; done
+  it.sh(`cd old/nestri; for part in programs sandbox/cache library/scratch library/result-files layers/ada/doom/work homes/ada/.cache homes/ada/a/b/shadercache; do mkdir -p $part; touch $part/x; done
     touch library/people.json.reserve-1 homes/ada.lock; mv homes ../../disk; ln -s ../../disk homes`)
   assert.match(it.nestri('old', 'backup b.tar.gz'), /^0 Backed up/)
   assert.equal(it.sh('stat -c %a b.tar.gz'), '600\n')

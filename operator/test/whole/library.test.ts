@@ -66,6 +66,8 @@ test("the API server checks a game's own rules and those of its room", async () 
     [{ title: ' ' }, /must not be blank/],
     [{ home: { of: 'none', name: 'steam' } }, /needs home.of person/],
     [{ home: { name: 'Steam' } }, /lower-case/],
+    [{ collect: ['~/a', '~/../b'] }, /each path to collect begins/],
+    [{ collect: ['logs\\a.txt'] }, /paths to collect with \//],
     [{ room: { flavor: 'custom' } }, /needs runner.launchCommand/],
     [{ room: { video: { bitDepth: 10 } } }, /: video.bitDepth 10 needs video.codec/],
     [{ room: { session: { visibility: 'public' } } }, /decides who joins/],
