@@ -178,16 +178,11 @@ test("a game gets the player's screen for a hardware encoder, unless it sets its
 
 test('wishes become rooms only for accepted games, within maxSessions, and once', async () => {
   await until('the ConfigMap', async () => await client.get(resources.configMaps, key('main-portal-sessions')))
-  await ask(
-    wish(1, { game: 'thief' }),
-    wish(2, { hasRoom: true }),
-    wish(3, { runner: { image: 'evil' }, video: { heightPixels: 2_160, framerate: 30, maxKbps: 200 } }),
-    wish(4),
-    wish(5),
-  )
+  const greedy = { runner: { image: 'evil' }, video: { heightPixels: 2_160, framerate: 30, maxKbps: 200 } }
+  await ask(wish(1, { game: 'thief' }), wish(2, { hasRoom: true }), wish(3, greedy), wish(4), wish(5))
   await roomsAre(3, 4)
   await until('two sessions', async () => (await client.get(GAMES, key('kart')))?.status?.sessions === 2)
-  await ask(wish(3, { seconds: 600 }), wish(5))
+  await ask(wish(3, { ...greedy, seconds: 600 }), wish(5))
   await roomsAre(3, 5)
   assert.partialDeepStrictEqual((await client.get(ROOMS, key(roomName(3))))?.spec, {
     runner: { image: '', onExit: 'end' },
