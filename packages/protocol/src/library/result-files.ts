@@ -3,7 +3,6 @@
 
 import * as v from 'valibot'
 import { shortText } from '../messages/message.ts'
-import { SESSION_ROOM } from './wishes.ts'
 
 const MIB = 2 ** 20
 
@@ -47,7 +46,7 @@ export interface ContentRange {
 export const collectorCommands = {
   /** Each part repeats the offer. One with the offset 0 begins the upload again. */
   'add-result-files': v.object({
-    session: v.pipe(v.string(), v.regex(SESSION_ROOM)),
+    session: shortText,
     token: shortText,
     files: v.pipe(
       v.array(v.object({ name: shortText, bytes: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) })),
