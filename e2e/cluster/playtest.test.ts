@@ -87,7 +87,7 @@ step('two testers play two builds: one crashes, and one leaves feedback', async 
   await inRunner(suite, LIBRARY_NAMESPACE, room, `kill -ABRT $(grep -lx pingus /proc/*/comm | cut -d/ -f3)`)
   await sees(first, /crashed/)
   await second.goBack()
-  await click(second, 'Quit', 'Leave', '4')
+  await click(second, 'Quit', 'End the game', '4')
   await second.getByLabel('Your feedback for the host').fill(FEEDBACK)
   await click(second, 'Send feedback')
   await sees(second, 'The host has your feedback.')
@@ -99,7 +99,7 @@ step('two testers play two builds: one crashes, and one leaves feedback', async 
 })
 
 step('after a restart of the portal, nestri results has both sessions and their files', async () => {
-  await site.kill('portal')
+  await kubectl.run(['rollout', 'restart', 'deploy/nestri-portal', ...HERE])
   await kubectl.run(['rollout', 'status', 'deploy/nestri-portal', ...HERE])
   await shell('nestri results --game pingus -n nestri --output ./results')
   const [crashed, rated, ...others] = resultsIn(OUTPUT)
