@@ -152,7 +152,7 @@ step('a room plays an image FROM scratch with a settings file, follows its tag a
     fs.writeFileSync(join(HOME, 'Dockerfile'), 'FROM scratch\nCOPY build /\n')
     const buildah = `buildah --root ${HOME}/images --runroot ${HOME}/run --storage-driver vfs`
     await shell(`${buildah} build --isolation chroot --format docker -t registry.example.org/studio/plain:main .
-      ${buildah} push registry.example.org/studio/plain:main`)
+      ${buildah} push --digestfile digest registry.example.org/studio/plain:main`)
   }
   await build('first')
   const storage = {
@@ -173,9 +173,17 @@ step('a room plays an image FROM scratch with a settings file, follows its tag a
   const files = 'cat /games/version /etc/game/game.ini; touch /etc/game/game.ini 2>/dev/null || echo " read-only"'
   await build('second')
   assert.match(await inRunner(suite, LIBRARY_NAMESPACE, 'plain', files), /^firsteasy read-only/)
+  // A change to a pod makes its kubelet sync it, at which an image volume's policy applies again.
+  const pulls = ['get', 'events', ...HERE, '--field-selector=involvedObject.name=plain-runner,reason=Pulling']
+  const pullCounts = async (): Promise<string> => await kubectl.run([...pulls, '-o', 'jsonpath={.items[*].count}'])
+  const before = await pullCounts()
+  await shell('for n in 1 2 3; do kubectl annotate pod plain-runner -n nestri --overwrite sync=$n; sleep 1; done')
+  assert.equal(await pullCounts(), before, 'a running game has asked the registry')
   await shell('nestri restart --room plain -n nestri')
   await plays(link)
   assert.match(await inRunner(suite, LIBRARY_NAMESPACE, 'plain', files), /^secondeasy/)
+  const reported = await kubectl.run(['get', 'nr', 'plain', ...HERE, '-o', 'jsonpath={.status.gameImage.digest}'])
+  assert.equal(reported.trim(), fs.readFileSync(join(HOME, 'digest'), 'utf8').trim())
 
   await shell(`kubectl patch nr plain -n nestri --type=merge -p '{"spec":{"suspend":true}}'
     kubectl wait nr/plain -n nestri --for=delete --timeout=120s

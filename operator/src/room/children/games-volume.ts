@@ -39,8 +39,8 @@ export function literal(text: string): string {
 /** The pod's volume `library`, if the room has a games volume or an image of its game. */
 export function libraryVolumes({ spec }: Room): object[] {
   const { image, existingClaim, readOnly } = spec.storage.library
-  // `Always` follows a tag that has moved, and makes the registry check this pod's credentials for a cached image too.
-  if (image !== undefined) return [{ name: 'library', image: { reference: image, pullPolicy: 'Always' } }]
+  // The containers of game-pull.ts follow a tag that has moved, and have the registry check this pod's credentials.
+  if (image !== undefined) return [{ name: 'library', image: { reference: image, pullPolicy: 'IfNotPresent' } }]
   return existingClaim === ''
     ? []
     : [{ name: 'library', persistentVolumeClaim: { claimName: existingClaim, readOnly } }]

@@ -28,6 +28,7 @@ import { COLLECT_SECONDS, collectorParts } from './collector.ts'
 import { settingsDigest, specDigest } from './digests.ts'
 import { extraFiles } from './extra-files.ts'
 import { gameVariables } from './game-env.ts'
+import { gamePull } from './game-pull.ts'
 import { gamesVolume, libraryVolumes, literal } from './games-volume.ts'
 import { driverVariables, RUNNER_VERDICT_MOUNT, TRIAL_PARTS, TRIAL_VOLUMES, trialScope } from './gpu-trial.ts'
 import { groupProbeParts } from './group-probe.ts'
@@ -126,7 +127,7 @@ function initContainersOf(pod: RunnerPod): object[] {
   // First, so that nothing of a room's own image has run before it.
   if (learned?.isProbed === true && gpu.kind !== 'none')
     containers.push({ ...container({ ...pod, inputDevice: false }), ...groupProbeParts(room, gpu, config) })
-  for (const parts of [prepare, safetyCopies(pod, savesEnv(room))?.init])
+  for (const parts of [...gamePull(room).init, prepare, safetyCopies(pod, savesEnv(room))?.init])
     if (parts) containers.push({ ...container({ ...pod, gpu: { kind: 'none' }, inputDevice: false }), ...parts })
   if (pod.gpuTrial?.isDue !== true) return containers
   const env = Object.entries({ ...driverVariables(pod.room), ...runnerVariables(pod), HOME: '/tmp' }).map(
@@ -337,6 +338,7 @@ function volumes({ room, token, config, gpuTrial }: RunnerPod): object[] {
         ]),
     ...(gpuTrial?.isDue === true ? TRIAL_VOLUMES : []),
     ...libraryVolumes(room),
+    ...gamePull(room).volumes,
     ...extraFiles(room).volumes,
   ]
 }

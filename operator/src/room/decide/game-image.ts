@@ -3,7 +3,7 @@
 
 import type { RoomStatus } from '../../api/room.ts'
 import type { Pod } from '../../kube/objects.ts'
-import { runnerContainer } from '../state/observed.ts'
+import { PULL_CONTAINER, runnerContainer } from '../state/observed.ts'
 
 /** What a kubelet without the feature gate says, and what containerd says before 2.1. */
 const UNSUPPORTED = /no volume plugin matched|failed to mkdir ""/
@@ -12,12 +12,17 @@ function referenceOf(pod: Pod | undefined): string | undefined {
   return pod?.spec?.volumes?.find(({ image }) => image !== undefined)?.image?.reference
 }
 
-/** The build that the pod has mounted. It comes from the pod, because the room's spec may name a newer one by now. */
+/**
+ * The build that the pod has mounted. It comes from the pod, because the room's spec may name a newer one by now. If a pod
+ * of an earlier release has a tag, `digest` is the image's id on its node, which cannot be pulled.
+ */
 export function gameImageOf(pod: Pod | undefined): RoomStatus['gameImage'] {
   const reference = referenceOf(pod)
   if (pod === undefined || reference === undefined) return undefined
-  const reported = runnerContainer(pod)?.volumeMounts?.map(({ volumeStatus }) => volumeStatus?.image?.imageRef)
-  const digest = [reference, ...(reported ?? [])]
+  const pulled = pod.status?.initContainerStatuses?.find(({ name }) => name === PULL_CONTAINER)?.imageID
+  const ids = runnerContainer(pod)?.volumeMounts?.map(({ volumeStatus }) => volumeStatus?.image?.imageRef)
+  // CRI-O's ids have no prefix.
+  const digest = [reference, pulled, ...(ids ?? []).map((id) => id?.replace(/^[\da-f]{64}$/, 'sha256:$&'))]
     .map((text) => /\bsha\d+:[\da-f]{32,128}$/.exec(text ?? '')?.[0])
     .find(Boolean)
   return { reference, ...(digest !== undefined && { digest }) }

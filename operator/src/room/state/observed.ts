@@ -181,6 +181,10 @@ export function isNewEpoch({ status }: Room, epoch: number): boolean {
 
 export const RUNNER_CONTAINER = 'runner'
 
+/** The init container that pulls the image of a game, and the one before it that gives it a program. */
+export const PULL_CONTAINER = 'pull-game'
+export const PULL_PROGRAM_CONTAINER = 'pull-program'
+
 /** The init container of a pod that mounts parts of a volume. */
 export const PREPARE_CONTAINER = 'prepare'
 
@@ -196,6 +200,8 @@ export const COLLECTOR_CONTAINER = 'collect-files'
 /** All init containers that the operator may give a runner's pod. */
 export const INIT_CONTAINERS: readonly string[] = [
   GROUP_CONTAINER,
+  PULL_PROGRAM_CONTAINER,
+  PULL_CONTAINER,
   PREPARE_CONTAINER,
   COPY_CONTAINER,
   TRIAL_CONTAINER,
