@@ -90,6 +90,12 @@ test('large files and huge folders are linked, while a large program finds the m
   assert.equal(home.inGame('ls -A'), 'save')
 })
 
+test('a large program without a mode or an extension can run', async () => {
+  using home = new Volume(`${GAME}; cp /bin/echo java; truncate -s +2M java; chmod 644 java`)
+  await home.fill()
+  assert.equal(home.inGame('./java runs'), 'runs')
+})
+
 test('an automatic mirror lets a small game open its large data for writing', async () => {
   using home = new Volume(`${GAME}; truncate -s 100M data.pak`)
   home.settings.isAutomatic = true

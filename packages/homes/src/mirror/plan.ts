@@ -4,7 +4,7 @@
 
 import fs from 'node:fs'
 import { access, open, readdir, readlink } from 'node:fs/promises'
-import { basename, dirname } from 'node:path'
+import { basename, dirname, extname } from 'node:path'
 import { isLibrary, startsProgram } from '../files/content.ts'
 import type { Folder } from '../files/folder.ts'
 import { codeOf } from '../files/problems.ts'
@@ -24,6 +24,8 @@ const WRITTEN_NAME = /save|profile|config|setting|^(user|player)/i
 /** A small file costs about as much time as this many bytes. */
 const MIN_COST_BYTES = 64 * 1024
 const MAX_PROGRAM_BYTES = 2 ** 30
+/** A program may have neither its mode nor an extension. Among more neighbours, such a file is taken for an asset. */
+const FEW_ASSETS = 256
 /** A write during the session must change a copy's time, even if the host's file is new or its clock is ahead. */
 const MIN_AGE_SECONDS = 2
 /** The lock's renewal waits behind them in libuv's queue. */
@@ -171,7 +173,9 @@ async function addNames(walk: Walk, folder: Pending, names: readonly string[]): 
     if (stats?.isFile() !== true) continue
     const file = copyOf(path, stats)
     walk.entries.push(file)
-    if ((stats.mode & 0o111) !== 0 || /\.(exe|jar|sh|x86|x86_64)$/i.test(path)) walk.executable.add(file)
+    const mayBeProgram =
+      /\.(exe|jar|sh|x86|x86_64)$/i.test(path) || (names.length <= FEW_ASSETS && extname(path) === '')
+    if ((stats.mode & 0o111) !== 0 || mayBeProgram) walk.executable.add(file)
   }
 }
 
