@@ -296,6 +296,7 @@ for (const program of HELMS) {
     test("the ROM image, the helpers' resources, the name servers' port and the backups' claim reach the operator", async () => {
       const set = [
         'images.registry=example.org/n,images.tag=v1,images.roms=runner-roms,prepull.flavors={roms}',
+        'prepull.games={example.org/racer:main}',
         'helperPods.resources.requests.cpu=50m,helperPods.resources.limits.cpu=1,networkPolicy.dnsPort=8053',
         'backup.existingClaim=vault,operator.watchNamespaces={games}',
       ]
@@ -308,6 +309,7 @@ for (const program of HELMS) {
       })
       const prepull = JSON.stringify(objects.find(({ kind }) => kind === 'DaemonSet'))
       assert.match(prepull, /runner-roms:v1".*"requests":\{"cpu":"50m","memory":"4Mi"\}/)
+      assert.doesNotMatch(prepull, /Always/, 'the kubelet would ask the registry at every sync')
       const whole = await render(helm, { set: ['images.roms=example.org/mine:2'] })
       assert.equal(operatorEnv(whole).get('NESTRI_ROM_IMAGE'), 'example.org/mine:2')
     })
