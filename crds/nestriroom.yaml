@@ -1068,7 +1068,7 @@ spec:
                   description: The build of the game that the session's last runner got from storage.library.image.
                   properties:
                     reference: {type: string, maxLength: 512, description: "The image as the runner's pod names it."}
-                    digest: {type: string, maxLength: 200, description: "Its digest, if the reference has one or the kubelet reports it."}
+                    digest: {type: string, maxLength: 200, description: "Its digest. For a tag in a pod of release 0.4.0, the image's id on its node."}
                 gpu:
                   type: object
                   description: The GPU that was asked for and how.

@@ -222,7 +222,7 @@ export interface RoomStatusGpu {
 export interface RoomStatusGameImage {
   /** The image as the runner's pod names it. Range: at most 512 characters. */
   reference?: string
-  /** Its digest, if the reference has one or the kubelet reports it. Range: at most 200 characters. */
+  /** Its digest. For a tag in a pod of release 0.4.0, the image's id on its node. Range: at most 200 characters. */
   digest?: string
 }
 
