@@ -73,6 +73,7 @@ test('two visitors play at once without an account, a third waits, a fourth is r
 
   await host.goto(urlOf(host, '?host=testers'))
   await sees(host, '3 of 3 visitors')
+  assert.equal(await host.getByText('Unnamed').count(), 0, 'a program on the PATH has a build too')
   await inspect(host, 'host-testers')
   await click(host, `Revoke the link for ${TITLE}`, 'Revoke')
   await sees(second, 'It was revoked.')

@@ -81,7 +81,7 @@ function withoutOwnFolders(env: Record<string, string>): Record<string, string> 
 }
 
 /** Debian keeps games in folders that root's PATH leaves out. */
-function withGames(path: string): string {
+export function withGames(path: string): string {
   const folders = path.split(':')
   return [...folders, ...['/usr/local/games', '/usr/games'].filter((folder) => !folders.includes(folder))].join(':')
 }

@@ -15,6 +15,7 @@ import { GameRun } from '../../room/game-run.ts'
 import { withGraphics } from '../../graphics/choice.ts'
 import { machineHasGpu } from '../../graphics/devices.ts'
 import { GraphicsReport } from '../../graphics/report.ts'
+import { withGames } from '../../plan/runner-environment.ts'
 import { homePlaces } from '../../room/home.ts'
 import type { Host } from '../../host/host.ts'
 import { realOrSame } from '../../sandbox/paths.ts'
@@ -112,7 +113,7 @@ export class SessionRun {
     if (args.limits['free-disk'] !== Infinity) await requireSpace([config.dataFolder, join(config.dataFolder, 'homes')])
     const policy = catalog.sandboxes?.policyOf(game)
     const sandbox = wish.isTester ? testerSandbox(game.spec, policy) : policy
-    if (wish.isTester) this.#build = await buildOf(room.spec, `${config.path}:/usr/games`)
+    if (wish.isTester) this.#build = await buildOf(room.spec, withGames(config.path))
     await using run = new GameRun({
       room: await withMissingRoms(room, game, homePlaces(config.dataFolder, wish.home).home),
       wish,
