@@ -29,8 +29,8 @@ const RETRY_WITHIN_MS = 15_000
 const VERDICT_WITHIN_MS = 2_000
 /** Covers a slow log, and the 30 s that the runner waits for a window. */
 const SLACK_SECONDS = 45
-/** A proxy may drop a quiet connection without a word. The log is then read again. */
-const LOG_IDLE_MS = 20_000
+/** Enough for a screenshot that does not compress, which has 2,100 lines, and the game's lines before it. */
+const LOG_TAIL = { lines: 2_500, bytes: 16 * 1024 * 1024, withinMs: 30_000 }
 const REMOVED_WITHIN_MS = 60_000
 /** CI systems kill a job some seconds after they have asked it to end. */
 const REMOVED_AFTER_SIGNAL_MS = 5_000
@@ -75,19 +75,20 @@ async function remove({ kube: { client }, signal }: Connection, { metadata }: Ch
   }
 }
 
-/** It streams the log, because the operator deletes the pod of a game that has quit. */
+/** It reads all along, because the operator deletes the pod of a game that has quit. */
 async function followLog({ kube, signal }: Connection, { metadata }: CheckRoom, log: RunnerLog): Promise<Verdict> {
   const pod = objectPath(resources.pods, { namespace: metadata.namespace, name: childNames.pod(metadata.name) })
-  const path = `${pod}/log?container=runner&follow=true`
-  const request = { method: 'GET', path, verb: 'get', timeoutMs: LOG_IDLE_MS, maxBytes: 65_536, signal } as const
+  const path = `${pod}/log?container=runner&tailLines=${LOG_TAIL.lines}&limitBytes=${LOG_TAIL.bytes}`
+  const limits = { timeoutMs: LOG_TAIL.withinMs, maxBytes: 2 * LOG_TAIL.bytes }
   for (; ; await pause(POLL_MS, signal)) {
     signal.throwIfAborted()
     try {
-      await log.read(await kube.transport.stream(request, LOG_IDLE_MS))
+      log.read((await kube.transport.request({ method: 'GET', path, verb: 'get', ...limits, signal })).text)
+      log.readError = undefined
     } catch (error) {
-      // Otherwise the runner has not started yet, or the connection broke.
       if (isApiError(error, 'Forbidden')) throw error
-      log.readError = isApiError(error) && error.status >= 500 ? messageOf(error) : undefined
+      const hasNoRunner = isApiError(error, 'NotFound') || isApiError(error, 'BadRequest')
+      log.readError = hasNoRunner ? undefined : messageOf(error)
     }
     if (log.verdict !== undefined) return log.verdict
   }

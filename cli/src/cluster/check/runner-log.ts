@@ -16,9 +16,6 @@ export interface Verdict {
 
 const LAST_LINES = 20
 const MAX_TEXT_CHARS = 2_000
-/** A report with a screenshot that does not compress has 8.3 MB. */
-const MAX_LINE_BYTES = 12 * 1024 * 1024
-const NEWLINE = 0x0a
 const PNG_SIGNATURE = Buffer.from('89504e470d0a1a0a', 'hex')
 const TOO_OLD = "its runner's image is older than the check. Use the images of this version, or rebuild yours on them"
 
@@ -29,13 +26,16 @@ const runnerLine = v.pipe(
     v.object({ type: v.literal('status'), step: v.literal('game') }),
     v.object({
       type: v.literal('check'),
-      state: v.picklist(['waiting', 'picture', 'passed', 'failed']),
+      state: v.picklist(['waiting', 'picture', 'screenshot', 'passed', 'failed']),
       problem: v.optional(v.string(), 'the runner gave no reason'),
       output: v.optional(v.array(v.string()), []),
-      png: v.optional(v.string(), ''),
+      part: v.optional(v.string(), ''),
+      pngBytes: v.optional(v.number(), 0),
     }),
   ]),
 )
+
+type Report = Extract<v.InferOutput<typeof runnerLine>, { type: 'check' }>
 
 export class RunnerLog {
   /** Stays once it is set. */
@@ -43,61 +43,46 @@ export class RunnerLog {
   hasPicture = false
   /** The game's last lines. Undefined until a runner has written anything. */
   output: string[] | undefined
-  /** Why the cluster did not deliver the log at the last attempt, if that was its own fault. */
+  /** Why the cluster did not deliver the log at the last attempt, although the runner had started. */
   readError: string | undefined
   #isChecking = false
-  #pending: Buffer[] = []
-  #pendingBytes = 0
 
-  /** Takes the log from its beginning, until it ends or has a verdict. */
-  async read(chunks: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<void> {
-    // A connection that broke may have left half a line.
-    this.#takeLine(Buffer.alloc(0))
-    let isFirst = true
-    for await (const chunk of chunks) {
-      if (isFirst) this.output = []
-      isFirst = false
-      this.#onChunk(chunk)
-      if (this.verdict !== undefined) return
+  /** Takes the end of the log, which may overlap the one before. */
+  read(text: string): void {
+    if (text === '' || this.verdict !== undefined) return
+    // The last line may be incomplete.
+    const lines = text.split('\n').slice(0, -1)
+    const output: string[] = []
+    const parts: Buffer[] = []
+    let verdict: Report | undefined
+    for (const line of lines) {
+      if (line.startsWith(GAME_OUTPUT_PREFIX)) {
+        if (line.trimEnd().length > GAME_OUTPUT_PREFIX.length) output.push(line.slice(GAME_OUTPUT_PREFIX.length))
+        continue
+      }
+      const { success, output: report } = v.safeParse(runnerLine, line)
+      if (!success) continue
+      if (report.type === 'status') {
+        if (!this.#isChecking) this.verdict = { problem: TOO_OLD }
+        continue
+      }
+      this.#isChecking = true
+      this.hasPicture ||= report.state === 'picture'
+      if (report.state === 'screenshot') parts.push(Buffer.from(report.part, 'base64'))
+      if (report.state !== 'passed' && report.state !== 'failed') continue
+      verdict = report
+      break
     }
+    if (output.length > 0 || this.output === undefined) this.output = output.slice(-LAST_LINES).map(bounded)
+    if (verdict !== undefined) this.verdict = this.#verdictOf(verdict, Buffer.concat(parts))
   }
 
-  #onChunk(chunk: Buffer): void {
-    let start = 0
-    for (let end; (end = chunk.indexOf(NEWLINE, start)) >= 0; start = end + 1)
-      this.#onLine(this.#takeLine(chunk.subarray(start, end)))
-    this.#pendingBytes += chunk.length - start
-    if (this.#pendingBytes <= MAX_LINE_BYTES) this.#pending.push(chunk.subarray(start))
-  }
-
-  #takeLine(end: Buffer): string {
-    const text = Buffer.concat([...this.#pending, end]).toString()
-    this.#pending = []
-    this.#pendingBytes = 0
-    return text
-  }
-
-  #onLine(line: string): void {
-    if (this.verdict !== undefined) return
-    if (line.startsWith(GAME_OUTPUT_PREFIX)) {
-      const text = bounded(line.slice(GAME_OUTPUT_PREFIX.length))
-      if (text.trim() !== '') this.output = [...(this.output ?? []), text].slice(-LAST_LINES)
-      return
-    }
-    const { success, output: report } = v.safeParse(runnerLine, line)
-    if (!success) return
-    if (report.type === 'status') {
-      if (!this.#isChecking) this.verdict = { problem: TOO_OLD }
-      return
-    }
-    this.#isChecking = true
-    this.hasPicture ||= report.state === 'picture'
-    if (report.state !== 'passed' && report.state !== 'failed') return
-    const png = Buffer.from(report.png, 'base64')
-    this.verdict = {
-      problem: report.state === 'failed' ? bounded(report.problem) : undefined,
-      output: this.#withLastWords(report.output.slice(-LAST_LINES).map(bounded)),
-      png: png.subarray(0, PNG_SIGNATURE.length).equals(PNG_SIGNATURE) ? png : undefined,
+  #verdictOf({ state, problem, output, pngBytes }: Report, png: Buffer): Verdict {
+    const isWhole = png.length === pngBytes && png.subarray(0, PNG_SIGNATURE.length).equals(PNG_SIGNATURE)
+    return {
+      problem: state === 'failed' ? bounded(problem) : undefined,
+      output: this.#withLastWords(output.slice(-LAST_LINES).map(bounded)),
+      png: isWhole ? png : undefined,
     }
   }
 

@@ -21,6 +21,8 @@ import type { Frame } from './frame.ts'
  */
 const CHECK_VARIABLE = 'PLAYTEST_CHECK_SECONDS'
 const LOOK_MS = 1_000
+/** A container's runtime splits long lines, and standard error can then come between their pieces. */
+const PNG_PART_BYTES = 3_000
 const FRAME_FILE = 'last-frame.ppm'
 
 /** Undefined unless the room belongs to a check. */
@@ -30,24 +32,21 @@ export function openCheck(env: Environment, tracker: GameHealthTracker): GameChe
   return new GameCheck(new CheckJudge({ playSeconds: Number(play), darkSeconds: Number(dark) }), tracker)
 }
 
-/** It ends with its verdict, and keeps no process alive. */
+/** It keeps no process alive. */
 export class GameCheck {
   readonly #judge: CheckJudge
   readonly #tracker: GameHealthTracker
-  readonly #timer = setInterval(
-    () => this.#report(this.#judge.onSight(this.#look(), performance.now())),
-    LOOK_MS,
-  ).unref()
   #folder: string | undefined
   /** The last frame with a picture, or else the last frame. */
   #screenshot: Frame | undefined
   #hasPicture = false
-  #isDecided = false
+  #verdict: object | undefined
 
   constructor(judge: CheckJudge, tracker: GameHealthTracker) {
     this.#judge = judge
     this.#tracker = tracker
     this.#report({ state: 'waiting' })
+    setInterval(() => this.#tick(), LOOK_MS).unref()
   }
 
   /** The configuration of a stream whose frames this check sees. */
@@ -58,6 +57,12 @@ export class GameCheck {
 
   onChange(change: StepChange): void {
     this.#report(this.#judge.onChange(change, performance.now()))
+  }
+
+  /** The verdict is repeated, because the kubelet may rotate the log before the command has read it. */
+  #tick(): void {
+    if (this.#verdict === undefined) this.#report(this.#judge.onSight(this.#look(), performance.now()))
+    else print(this.#verdict)
   }
 
   #look(): Sight {
@@ -85,10 +90,16 @@ export class GameCheck {
   }
 
   #report(report: CheckReport | undefined): void {
-    if (report === undefined || this.#isDecided) return
-    this.#isDecided = report.state === 'passed' || report.state === 'failed'
-    if (this.#isDecided) clearInterval(this.#timer)
-    const png = this.#isDecided && this.#screenshot ? pngOf(this.#screenshot).toString('base64') : undefined
-    standardOutput.write(`${JSON.stringify({ type: 'check', ...report, png })}\n`)
+    if (report === undefined || this.#verdict !== undefined) return
+    if (report.state !== 'passed' && report.state !== 'failed') return print(report)
+    const png = this.#screenshot === undefined ? Buffer.alloc(0) : pngOf(this.#screenshot)
+    for (let at = 0; at < png.length; at += PNG_PART_BYTES)
+      print({ state: 'screenshot', part: png.toString('base64', at, at + PNG_PART_BYTES) })
+    this.#verdict = { ...report, pngBytes: png.length }
+    print(this.#verdict)
   }
+}
+
+function print(report: object): void {
+  standardOutput.write(`${JSON.stringify({ type: 'check', ...report })}\n`)
 }
