@@ -35,7 +35,7 @@ const runnerLine = v.pipe(
   ]),
 )
 
-type Report = Extract<v.InferOutput<typeof runnerLine>, { type: 'check' }>
+type RunnerLine = v.InferOutput<typeof runnerLine>
 
 export class RunnerLog {
   /** Stays once it is set. */
@@ -52,32 +52,26 @@ export class RunnerLog {
     if (text === '' || this.verdict !== undefined) return
     // The last line may be incomplete.
     const lines = text.split('\n').slice(0, -1)
-    const output: string[] = []
+    const reports = lines.map(parseLine)
+    const end = reports.findIndex((report) => report?.type === 'check' && ['passed', 'failed'].includes(report.state))
+    const output = (end < 0 ? lines : lines.slice(0, end))
+      .filter((line) => line.startsWith(GAME_OUTPUT_PREFIX) && line.trimEnd().length > GAME_OUTPUT_PREFIX.length)
+      .slice(-LAST_LINES)
+      .map((line) => bounded(line.slice(GAME_OUTPUT_PREFIX.length)))
+    if (output.length > 0 || this.output === undefined) this.output = output
     const parts: Buffer[] = []
-    let verdict: Report | undefined
-    for (const line of lines) {
-      if (line.startsWith(GAME_OUTPUT_PREFIX)) {
-        if (line.trimEnd().length > GAME_OUTPUT_PREFIX.length) output.push(line.slice(GAME_OUTPUT_PREFIX.length))
-        continue
-      }
-      const { success, output: report } = v.safeParse(runnerLine, line)
-      if (!success) continue
-      if (report.type === 'status') {
-        if (!this.#isChecking) this.verdict = { problem: TOO_OLD }
-        continue
-      }
-      this.#isChecking = true
-      this.hasPicture ||= report.state === 'picture'
-      if (report.state === 'screenshot') parts.push(Buffer.from(report.part, 'base64'))
-      if (report.state !== 'passed' && report.state !== 'failed') continue
-      verdict = report
-      break
-    }
-    if (output.length > 0 || this.output === undefined) this.output = output.slice(-LAST_LINES).map(bounded)
-    if (verdict !== undefined) this.verdict = this.#verdictOf(verdict, Buffer.concat(parts))
+    for (const report of reports) if (report !== undefined) this.verdict ??= this.#onReport(report, parts)
   }
 
-  #verdictOf({ state, problem, output, pngBytes }: Report, png: Buffer): Verdict {
+  /** @param parts collects the screenshot, which comes before the verdict */
+  #onReport(report: RunnerLine, parts: Buffer[]): Verdict | undefined {
+    if (report.type === 'status') return this.#isChecking ? undefined : { problem: TOO_OLD }
+    const { state, problem, output, part, pngBytes } = report
+    this.#isChecking = true
+    this.hasPicture ||= state === 'picture'
+    if (state === 'screenshot') parts.push(Buffer.from(part, 'base64'))
+    if (state !== 'passed' && state !== 'failed') return undefined
+    const png = Buffer.concat(parts)
     const isWhole = png.length === pngBytes && png.subarray(0, PNG_SIGNATURE.length).equals(PNG_SIGNATURE)
     return {
       problem: state === 'failed' ? bounded(problem) : undefined,
@@ -92,6 +86,11 @@ export class RunnerLog {
     const isComplete = lastWords.every((line, index) => logged.at(index - lastWords.length)?.startsWith(line))
     return isComplete ? logged : lastWords
   }
+}
+
+function parseLine(line: string): RunnerLine | undefined {
+  const result = line.startsWith('{"type"') ? v.safeParse(runnerLine, line) : undefined
+  return result?.success === true ? result.output : undefined
 }
 
 function bounded(text: string): string {
