@@ -84,8 +84,10 @@ step('two testers play two builds: one crashes, and one leaves feedback', async 
   )
   assert.deepEqual([token.length, visible.includes('RELAY_URL'), visible.includes(token)], [43, true, false])
 
+  const collectorLog = kubectl.run(['logs', '-f', `${room}-runner`, '-c', 'collect-files', ...HERE])
   await inRunner(suite, LIBRARY_NAMESPACE, room, `kill -ABRT $(grep -lx pingus /proc/*/comm | cut -d/ -f3)`)
   await sees(first, /crashed/)
+  assert.match(await collectorLog, /files collected/)
   await second.goBack()
   await click(second, 'Quit', 'End the game', '4')
   await second.getByLabel('Your feedback for the host').fill(FEEDBACK)

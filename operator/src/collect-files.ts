@@ -5,7 +5,7 @@
 import { clearMirrors } from '@nestri/homes'
 import { collectFiles, isInOwnFolder } from '@nestri/homes/results'
 import type { Collected } from '@nestri/homes/results'
-import { RESULT_FILE_LIMITS, RESULT_PART_BYTES } from '@nestri/protocol/library'
+import { GATEWAY_SECRET_HEADER, RESULT_FILE_LIMITS, RESULT_PART_BYTES } from '@nestri/protocol/library'
 import { PortalClient } from '@nestri/room'
 import { messageOf, pause, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
@@ -16,6 +16,8 @@ import type { CollectorJob } from './room/children/collector.ts'
 const DEADLINE_MS = (COLLECT_SECONDS - 5) * 1_000
 const CLEAR_MS = 10_000
 const RETRY_MS = 1_000
+/** By this header a relay with a certificate, also one of 0.4.0, knows a program that may reach the portal without TLS. */
+const NO_BROWSER = { [GATEWAY_SECRET_HEADER]: '' }
 
 /** Never rejects, so that the pod ends as it would without this container. */
 export async function runCollector(jobText: string, { signal, log }: App): Promise<void> {
@@ -61,7 +63,7 @@ async function upload(
   { files, note, content }: Collected,
   signal: AbortSignal,
 ): Promise<void> {
-  const portal = new PortalClient({ address, headers: () => ({}), unreachable: (cause) => cause })
+  const portal = new PortalClient({ address, headers: () => NO_BROWSER, unreachable: (cause) => cause })
   for (let offset = 0; offset === 0 || offset < content.length; offset += RESULT_PART_BYTES) {
     const data = content.toString('base64', offset, offset + RESULT_PART_BYTES)
     await portal.send('add-result-files', { ...caller, files, note, offset, data }, signal)
