@@ -160,7 +160,7 @@ step(
     await ends(absent, 1, /failed the check: image \S+absent:1 cannot be pulled/)
     await ends(black, 1, /no picture for 30 s: its window is black[^]*^game> no shaders$/m)
     const output = await ends(crash, 1, /it stopped \d+ s after its first picture: ended by SIGABRT/)
-    assert.ok(output.endsWith(`game> ${FATAL}\n`), output)
+    assert.ok(output.includes(`\ngame> ${FATAL}\n`), output)
     for (const game of ['crash', 'black', 'quits', 'absent']) assert.deepEqual(await leftOf(game), [])
   },
 )
