@@ -65,7 +65,7 @@ const CPP_ONLY = ['doctest-dev', 'clang-format', 'clang-tidy-22']
 export const SMOKE = ['e2e/local/input.test.ts', 'relay/test/admission.test.ts']
 
 /** They run on both desktops in the system of the runner's image. */
-const DESKTOP_TESTS = ['desktop', 'window-fit', 'gamepads', 'sources', 'sound-servers'].map(
+const DESKTOP_TESTS = ['desktop', 'window-fit', 'gamepads', 'sources', 'sound-servers', 'last-frame'].map(
   (name) => `streamer/test/${name}.test.ts`,
 )
 

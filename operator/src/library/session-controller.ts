@@ -75,7 +75,7 @@ export function createSessionController(options: LibraryOptions): Controller {
   controller.watch(games, (game) =>
     rooms
       .byIndex(GAME_LABEL, keyText(keyOf(game)))
-      .filter(lacksClass)
+      .filter((room) => lacksClass(room) || hasNeverStarted(room))
       .flatMap(namedBy(LIBRARY_LABEL)),
   )
   return controller

@@ -125,6 +125,19 @@ test("sessions get the library's card and codec, and a game's own h264 wins unti
   await roomsAre()
 })
 
+test('a session that has never started gets the pull secret that its game had lacked', async () => {
+  await create(GAMES, 'private', { title: 'Private', room: {} })
+  await says('private', 'Listed')
+  await ask(wish(9, { game: 'private' }))
+  await roomsAre(9)
+  await until('its session', async () => (await client.get(GAMES, key('private')))?.status?.sessions === 1)
+  const runner = { imagePullSecrets: [{ name: 'registry' }] }
+  await client.mergePatch(GAMES, key('private'), { spec: { room: { runner } } })
+  await until('the secret', async () => (await client.get(ROOMS, key(roomName(9))))?.spec.runner.imagePullSecrets)
+  await ask()
+  await roomsAre()
+})
+
 test('a game of 0.4.0 loses the defaults that its CRD filled in, and keeps what was applied', async () => {
   const { display, audio, resources: amounts, session, video } = NESTRI_ROOM_DEFAULT_SPEC
   const { codec: _codec, ...ofGame } = video
