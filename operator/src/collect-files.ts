@@ -59,13 +59,14 @@ async function collect({ paths, home, mirror, isWindows }: CollectorJob): Promis
 
 async function upload(
   address: string,
-  caller: { session: string; token: string },
+  { session, token }: { session: string; token: string },
   { files, note, content }: Collected,
   signal: AbortSignal,
 ): Promise<void> {
-  const portal = new PortalClient({ address, headers: () => NO_BROWSER, unreachable: (cause) => cause })
+  const headers = { ...NO_BROWSER, authorization: `Bearer ${session}.${token}` }
+  const portal = new PortalClient({ address, headers: () => headers, unreachable: (cause) => cause })
   for (let offset = 0; offset === 0 || offset < content.length; offset += RESULT_PART_BYTES) {
     const data = content.toString('base64', offset, offset + RESULT_PART_BYTES)
-    await portal.send('add-result-files', { ...caller, files, note, offset, data }, signal)
+    await portal.send('add-result-files', { files, note, offset, data }, signal)
   }
 }

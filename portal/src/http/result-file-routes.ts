@@ -3,6 +3,7 @@
 
 import { pipeline } from 'node:stream/promises'
 import { NestriError } from '@nestri/protocol'
+import { SESSION_ROOM } from '@nestri/protocol/library'
 import type { CommandBody } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
 import type { Context } from './context.ts'
@@ -10,16 +11,26 @@ import type { Context } from './context.ts'
 /** A relay gives a silent request up after 15 s, and a cluster may need longer to attach the volume. */
 const OPEN_WITHIN_MS = 10_000
 
-/** The token has 256 bits, so guesses need no limit. @throws {NestriError} ERR_NOT_ALLOWED or ERR_LIBRARY_STATE */
-export async function addResultFiles(body: CommandBody<'add-result-files'>, context: Context): Promise<object> {
-  const { backend, results, fileUploads, now } = context
-  const token = await backend.filesToken?.(body.session)
+/**
+ * Returns the session whose collector calls. The token has 256 bits, so guesses need no limit.
+ * @throws {NestriError} ERR_NOT_ALLOWED
+ */
+export async function authorizeCollector({ backend, exchange }: Context): Promise<string> {
+  const [session = '', given = ''] = exchange.bearer.split('.')
+  const token = SESSION_ROOM.test(session) ? await backend.filesToken?.(session) : undefined
   // Comparing hashes tells nothing about the token by its time.
-  if (token === undefined || hashOf(token) !== hashOf(body.token))
+  if (token === undefined || hashOf(token) !== hashOf(given))
     throw new NestriError('ERR_NOT_ALLOWED', { detail: "only a session's collector can add files to it" })
+  return session
+}
+
+/** @throws {NestriError} ERR_NOT_ALLOWED or ERR_LIBRARY_STATE */
+export async function addResultFiles(body: CommandBody<'add-result-files'>, context: Context): Promise<object> {
+  const { results, fileUploads, now } = context
+  const session = await authorizeCollector(context)
   // A portal that has just started may not have read its records.
-  if (results.get(body.session) === undefined) await results.list()
-  if (results.get(body.session) !== undefined) fileUploads.receive(body, now())
+  if (results.get(session) === undefined) await results.list()
+  if (results.get(session) !== undefined) fileUploads.receive(session, body, now())
   return {}
 }
 

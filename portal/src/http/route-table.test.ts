@@ -125,11 +125,7 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'list-test-links': [PLAYTESTS, {}, 'ok'],
   'list-results': [PLAYTESTS, {}, 'ok'],
   'result-file': [PLAYTESTS, {}, 'ERR_NO_RESULT_FILE'],
-  'add-result-files': [
-    ANYBODY,
-    { session: 'portal-0123456789ab', token: '', files: [], note: '', offset: 0, data: '' },
-    'ERR_NOT_ALLOWED',
-  ],
+  'add-result-files': [ANYBODY, { files: [], note: '', offset: 0, data: '' }, 'ERR_NOT_ALLOWED'],
   'add-test-token': [HOSTS, { name: 'another' }, 'ok'],
   'revoke-test-token': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'edit-person': [HOSTS, { person: 'ada', role: 'host' }, 'ok'],
@@ -234,7 +230,9 @@ for (const [key, { method, maxBodyChars, rate, guesses }] of Object.entries(ROUT
     if (method === 'POST') {
       for (const headers of [{ origin: 'http://library.test:1' }, { 'content-type': 'text/plain' }])
         assert.equal((await site.host.request(method, path, body, headers)).outcome, 'ERR_PORTAL_ORIGIN')
-      assert.equal((await admitted.request(method, path, body.padEnd(maxBodyChars + 1))).outcome, 'ERR_MESSAGE_SIZE')
+      // The body of a caller without a collector's token is not read at all.
+      const tooLarge = key === 'add-result-files' ? 'ERR_NOT_ALLOWED' : 'ERR_MESSAGE_SIZE'
+      assert.equal((await admitted.request(method, path, body.padEnd(maxBodyChars + 1))).outcome, tooLarge)
     }
     const limit = outcome === 'ok' ? rate : (guesses ?? rate)
     if (limit === 'unlimited' || refusals === HOSTS) return

@@ -10,9 +10,10 @@ import type { RateName } from './rates.ts'
  * Each kind needs what the one before needs, and more:
  * `device` a valid token, `signed-in` a profile that no PIN locks, `player` a person whom the host has let in, `account` a
  * device that did not sign in by code, and `host` that role. `gateway` stands apart, and needs only its secret.
- * `playtest` is a host, or a token for playtests.
+ * `playtest` is a host, or a token for playtests. `collector` has the token for one session's files.
  */
-export type CallerKind = 'anybody' | 'device' | 'signed-in' | 'player' | 'account' | 'host' | 'playtest' | 'gateway'
+export type CallerKind =
+  'anybody' | 'device' | 'signed-in' | 'player' | 'account' | 'host' | 'playtest' | 'gateway' | 'collector'
 
 export interface Route {
   method: 'GET' | 'POST'
@@ -71,7 +72,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'test-pass': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true }),
   'end-test': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true, fromMemory: true }),
   'rate-test': post('anybody', 'unlimited', { guesses: 'wrong links', isQuiet: true, maxBodyChars: 2 * BODY_CHARS }),
-  'add-result-files': post('anybody', 'unlimited', { isQuiet: true, maxBodyChars: 1.5 * RESULT_PART_BYTES }),
+  'add-result-files': post('collector', 'unlimited', { isQuiet: true, maxBodyChars: 1.5 * RESULT_PART_BYTES }),
   switch: post('device', 'commands', { fromMemory: true }),
   lock: post('device', 'unlimited', { fromMemory: true }),
   'sign-out': post('signed-in', 'unlimited', { fromMemory: true }),
@@ -167,7 +168,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
 }
 
 export function needsSignIn({ caller }: Route): boolean {
-  return caller !== 'anybody' && caller !== 'gateway'
+  return caller !== 'anybody' && caller !== 'gateway' && caller !== 'collector'
 }
 
 /** The table's key for a request, or undefined if no route has this method and path. */

@@ -38,7 +38,7 @@ import { PLAYTEST_HANDLERS } from './playtest-commands.ts'
 import { PROGRAM_HANDLERS } from './program-commands.ts'
 import { PROVIDER_ROUTES } from './provider-routes.ts'
 import { PUBLIC_HANDLERS } from './public-commands.ts'
-import { addResultFiles, serveResultFile } from './result-file-routes.ts'
+import { addResultFiles, authorizeCollector, serveResultFile } from './result-file-routes.ts'
 import { findRoute, needsSignIn, ROUTES } from './route-table.ts'
 import type { RoutePath } from './route-table.ts'
 import { SAVES_HANDLERS, serveSavesFile } from './saves-commands.ts'
@@ -86,6 +86,7 @@ export async function handle(services: Services, exchange: Exchange, streams: St
   const before = services.library.state
   try {
     assertAllowed(context)
+    if (route.caller === 'collector') await authorizeCollector(context)
     if (isKeyOf(GET_HANDLERS, path)) await GET_HANDLERS[path](context, url, streams)
     else exchange.json(200, await runCommand(context, path))
     if (exchange.target !== undefined) recordOutcome(context, path, exchange.result, { before })

@@ -47,7 +47,7 @@ export class FileUploads {
    * Takes a part whose token has been checked. It is synchronous, so that parts cannot overtake each other.
    * @throws {NestriError} ERR_LIBRARY_STATE
    */
-  receive({ session, files, note, offset, data }: CommandBody<'add-result-files'>, nowMs: number): void {
+  receive(session: string, { files, note, offset, data }: CommandBody<'add-result-files'>, nowMs: number): void {
     if (offset === 0) this.#begin(session, { files, note }, nowMs)
     const upload = this.#unfinished.get(session)
     const part = Buffer.from(data, 'base64')

@@ -57,7 +57,7 @@ async function openLibrary(entries: readonly { days?: number; bytes?: number }[]
   })
   await site[Symbol.asyncDispose]()
   site.world.results.text = (await encodeRecords({ records, dropped: 0 })).text
-  site.files = { resultStore: store, filesToken: async (session) => `token of ${session}` }
+  site.files = { resultStore: store, filesToken: async (session) => `token-of-${session}` }
   site.homeJobs = { ...site.homeJobs, transferFolder: folder.path }
   await site.restart()
   const all = async (): Promise<TestResult[]> => (await site.host.send('list-results', {})).results.toReversed()
@@ -65,12 +65,15 @@ async function openLibrary(entries: readonly { days?: number; bytes?: number }[]
     site,
     store,
     all,
-    send: async (text: string, more: Partial<CommandBody<'add-result-files'>> = {}): Promise<string> => {
-      const { session = FIRST } = more
+    send: async (
+      text: string,
+      more: Partial<CommandBody<'add-result-files'> & { session: string; token: string }> = {},
+    ): Promise<string> => {
+      const { session = FIRST, token = `token-of-${session}` } = more
       const offer = { files: [{ name: 'a.log', bytes: text.length }], note: '', offset: 0, data: btoa(text) }
       return await site
-        .client()
-        .attempt('add-result-files', { session, token: `token of ${session}`, ...offer, ...more })
+        .client('192.0.2.1', { authorization: `Bearer ${session}.${token}` })
+        .attempt('add-result-files', { ...offer, ...more })
     },
     get: async (name: string) =>
       await site.host.request('GET', `result-file?${new URLSearchParams({ session: FIRST, name }).toString()}`),
@@ -122,7 +125,7 @@ test("refuses another session's token, too much, and parts that do not fit, and 
   await using library = await openLibrary([{}, {}])
   const { send, all } = library
   const many = Array.from({ length: 21 }, () => ({ name: 'a', bytes: 0 }))
-  assert.equal(await send('a', { token: `token of ${sessionOf(1)}` }), 'ERR_NOT_ALLOWED')
+  assert.equal(await send('a', { token: `token-of-${sessionOf(1)}` }), 'ERR_NOT_ALLOWED')
   assert.equal(await send('', { files: many }), 'ERR_MESSAGE_FORMAT')
   assert.equal(await send('a', { files: [{ name: 'a', bytes: 32 * MIB + 1 }] }), 'ERR_LIBRARY_STATE')
   assert.equal(await send('abc', { files: [{ name: 'a', bytes: 2 }] }), 'ERR_LIBRARY_STATE')

@@ -163,14 +163,25 @@ export function requireWithinLimits({ files }: ResultOffer): void {
     throw refusal(`a session keeps at most ${most} files with ${formatBytes(sessionBytes)}`)
 }
 
-/** By session: why its files have to go. `newestFirst` all have files. */
+/**
+ * By session: why its files have to go. For space, the link with the most bytes loses its oldest ones, so that a public
+ * demo does not cost other playtests their dumps.
+ * @param newestFirst all have files
+ */
 function dropNotes(newestFirst: readonly TestResult[], neededBytes: number, oldestMs: number): Map<string, string> {
-  const notes = new Map<string, string>()
-  let bytes = neededBytes
-  for (const { session, startedUnixMs, files } of newestFirst) {
-    bytes += bytesOfFiles(files)
-    if (startedUnixMs < oldestMs) notes.set(session, NOTES.old)
-    else if (bytes > RESULT_FILE_LIMITS.allBytes) notes.set(session, NOTES.full)
+  const old = newestFirst.filter(({ startedUnixMs }) => startedUnixMs < oldestMs)
+  const notes = new Map(old.map(({ session }) => [session, NOTES.old]))
+  const byLink = Map.groupBy(newestFirst.slice(0, newestFirst.length - old.length), ({ link }) => link)
+  const links = [...byLink.values()].map((results) => ({
+    results,
+    bytes: results.reduce((sum, { files }) => sum + bytesOfFiles(files), 0),
+  }))
+  while (links.reduce((sum, { bytes }) => sum + bytes, neededBytes) > RESULT_FILE_LIMITS.allBytes) {
+    const largest = links.reduce((most, link) => (link.bytes > most.bytes ? link : most))
+    const oldest = largest.results.pop()
+    if (oldest === undefined) break
+    largest.bytes -= bytesOfFiles(oldest.files)
+    notes.set(oldest.session, NOTES.full)
   }
   return notes
 }

@@ -287,6 +287,14 @@ test('2,000 records with a text each fit a Secret, and a flood costs only its ow
   assert.deepEqual(records, [...few, ...flood.slice(dropped - 7)])
 })
 
+test("one tester's flood costs nobody else a record, on their link or another", async () => {
+  const noise = () => String.fromCharCode(...Array.from(randomBytes(1_000), (byte) => 0x4e00 + byte * 80 + (byte % 79)))
+  const honest = Array.from({ length: 2_000 }, (_, at) => recordOf(at, at < 100 ? 'demo' : 'alpha', 'Fun. '.repeat(60)))
+  const flood = Array.from({ length: 800 }, (_, at) => ({ ...recordOf(at, 'demo', noise()), handle: 'tester-one' }))
+  const { left } = await encodeRecords({ records: [...honest, ...flood], dropped: 0 })
+  assert.deepEqual(new Set(left.map(({ handle }) => handle)), new Set(['tester-one']))
+})
+
 test('records of a restored backup join the present ones, and old ones are dropped and counted', async () => {
   await using playtest = await openPlaytest()
   const { site } = playtest

@@ -14,6 +14,8 @@ const COMPRESSION = { params: { [constants.ZSTD_c_compressionLevel]: 9 } }
 const MAX_JSON_BYTES = 100_000_000
 /** Of a link's records, so that a full store is not compressed again for each one. */
 const DROPPED_SHARE = 0.05
+/** A tester with more records and more compressed bytes than these counts as a flood. */
+const [USUAL_SESSIONS, FLOOD_BYTES] = [3, 10_000]
 
 const record = v.object({
   session: v.pipe(v.string(), v.regex(SESSION_ROOM)),
@@ -70,7 +72,7 @@ export async function decodeRecords(text: string, name: string): Promise<StoredR
 }
 
 /**
- * Returns the document, and the records that did not fit. A flood on one link costs only that link its records.
+ * Returns the document, and the records that did not fit. A flood costs its own author records first.
  * @param records the oldest first
  */
 export async function encodeRecords({
@@ -79,17 +81,38 @@ export async function encodeRecords({
 }: StoredRecords): Promise<{ text: string; left: TestRecord[] }> {
   const left = new Set<TestRecord>()
   for (let kept = records; ; kept = records.filter((one) => !left.has(one))) {
-    const packed = await promisify(zstdCompress)(JSON.stringify(kept), COMPRESSION)
+    const packed = await compress(kept)
     if (kept.length <= RESULT_LIMITS.records && packed.length <= RESULT_LIMITS.bytes) {
       const text = JSON.stringify({ version: 1, dropped: dropped + left.size, records: packed.toString('base64') })
       return { text, left: [...left] }
     }
-    const sizeOf = (some: TestRecord[]): number => JSON.stringify(some).length
-    const ended = kept.filter(({ end }) => end !== undefined)
-    const links = [...Map.groupBy(ended.length > 0 ? ended : kept, ({ link }) => link).values()]
-    const [largest] = links.map((some) => ({ some, size: sizeOf(some) })).toSorted((a, b) => b.size - a.size)
-    for (const one of largest?.some.slice(0, Math.ceil(largest.some.length * DROPPED_SHARE)) ?? []) left.add(one)
+    for (const one of await nextToDrop(kept)) left.add(one)
   }
+}
+
+/** Records of the link that takes the most space: the older half of a tester who floods it, or else its oldest. */
+async function nextToDrop(records: readonly TestRecord[]): Promise<TestRecord[]> {
+  const ended = records.filter(({ end }) => end !== undefined)
+  const links = Map.groupBy(ended.length > 0 ? ended : records, ({ link }) => link)
+  const link = await largestOf([...links.values()])
+  const regulars = [...Map.groupBy(link.records, ({ handle }) => handle).values()]
+  const tester = await largestOf(regulars.filter(({ length }) => length > USUAL_SESSIONS))
+  const [{ records: victims }, share] = tester.bytes > FLOOD_BYTES ? [tester, 0.5] : [link, DROPPED_SHARE]
+  return victims.slice(0, Math.ceil(victims.length * share))
+}
+
+/** By the compressed size, because that is what the limit counts. */
+async function largestOf(groups: readonly TestRecord[][]): Promise<{ records: TestRecord[]; bytes: number }> {
+  let largest = { records: [] as TestRecord[], bytes: 0 }
+  for (const records of groups) {
+    const { length: bytes } = await compress(records)
+    if (bytes > largest.bytes) largest = { records, bytes }
+  }
+  return largest
+}
+
+async function compress(records: readonly TestRecord[]): Promise<Buffer> {
+  return await promisify(zstdCompress)(JSON.stringify(records), COMPRESSION)
 }
 
 function tenths(value: number): number {

@@ -18,7 +18,8 @@ import type { TestRecord } from './records.ts'
 /** How long a change may wait, so that many share one write. `progress` is what a running session adds each second. */
 const SAVE_WITHIN_MS = { event: 2_000, progress: MINUTE_MS, retry: 10_000, expiry: 60 * MINUTE_MS }
 const MAX_DETAIL_CHARS = 400
-const RATED_WITHIN_MS = DAY_MS
+/** From its start. A session can last a day. */
+const RATED_WITHIN_MS = 2 * DAY_MS
 
 interface Events {
   /** `version` has changed. */

@@ -44,10 +44,11 @@ export interface ContentRange {
 }
 
 export const collectorCommands = {
-  /** Each part repeats the offer. One with the offset 0 begins the upload again. */
+  /**
+   * Each part repeats the offer. One with the offset 0 begins the upload again. It needs the header
+   * `Authorization: Bearer SESSION.TOKEN`, so that a stranger is refused before the large body is read.
+   */
   'add-result-files': v.object({
-    session: shortText,
-    token: shortText,
     files: v.pipe(
       v.array(v.object({ name: shortText, bytes: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) })),
       v.maxLength(RESULT_FILE_LIMITS.files),

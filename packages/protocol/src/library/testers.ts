@@ -54,7 +54,7 @@ export const testerCommands = {
   }),
   'test-pass': v.object({ ...visit, keyboardLayout: v.exactOptional(keyboardLayout) }),
   'end-test': v.object(visit),
-  /** For a day after their own session has started, also if the link has expired. It replaces their earlier answer. */
+  /** For two days after their own session has started, also if the link has expired. It replaces their earlier answer. */
   'rate-test': v.object({
     ...visit,
     session: shortText,
