@@ -9,8 +9,9 @@ export type Content = 'elf' | 'script' | 'crlfScript' | 'privateKey' | 'other'
 /** A PEM file may have a chain of certificates before its key. */
 const START_BYTES = 16 * 1024
 const PEM_KEY = /-----BEGIN [A-Z\d ]*PRIVATE KEY( BLOCK)?-----/
-/** A key within source code or an asset does not make that a key file. */
-const KEY_FILE_START = /^\s*(-----BEGIN |Bag Attributes|\{\s*"type"\s*:\s*"service_account")/
+/** A key within source code or an asset does not make that a key file. OpenSSL may write attributes first, and editors a BOM. */
+const KEY_FILE_START =
+  /^(\xef\xbb\xbf)?\s*(-----BEGIN |Bag Attributes|subject=|issuer=|Certificate:|\{\s*"type"\s*:\s*"service_account")/
 const buffer = Buffer.alloc(START_BYTES)
 
 /** @throws if the file cannot be read */
@@ -29,5 +30,7 @@ function classify(file: string, start: string): Content {
   if (start.startsWith('#!')) return /^[^\n]*\r\n/.test(start) ? 'crlfScript' : 'script'
   // Games have effects in .pfx files, and certificates and indexes in .pem and .key files.
   if (/\.pfx$/i.test(file) && /^0[\x80-\x83]/.test(start)) return 'privateKey'
-  return (/\.(pem|key)$/i.test(file) || KEY_FILE_START.test(start)) && PEM_KEY.test(start) ? 'privateKey' : 'other'
+  return (/\.(pem|key|crt|cer)$/i.test(file) || KEY_FILE_START.test(start)) && PEM_KEY.test(start)
+    ? 'privateKey'
+    : 'other'
 }

@@ -35,6 +35,8 @@ const UNWANTED = {
   'Game_Data/Game.debug': '',
   'Game_Data/.env.production': '',
   'Game_Data/deploy': KEY,
+  'Game_Data/notes.txt': `\uFEFF${KEY}`,
+  'Game_Data/server.crt': `subject=server\n${CERTIFICATE}${KEY}`,
   'Game_Data/server.pem': `subject=server\n${CERTIFICATE}${KEY}`,
   'Game_Data/account.json': JSON.stringify({ type: 'service_account', private_key: KEY }, undefined, 2),
   'Game_Data/sign.pfx': Buffer.from([0x30, 0x82, 1, 0]),
