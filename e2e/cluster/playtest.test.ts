@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A studio's playtest on a real kubelet: from a build folder to the records and files of two testers.
+// A studio's playtest on a real kubelet: from a build folder to the records and files of two testers. kube-router
+// enforces the network policies.
 
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
@@ -9,6 +10,7 @@ import { after } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
 import { ends, NESTRI, startCommand } from '../support/cluster/command.ts'
+import { enforcePolicies } from '../support/cluster/policies.ts'
 import { openRegistry } from '../support/cluster/registry.ts'
 import { withImages } from '../support/cluster/retroarch.ts'
 import { inRunner } from '../support/cluster/rooms.ts'
@@ -36,7 +38,9 @@ after(async () => await stack.disposeAsync())
 const HOME = stack.use(fs.mkdtempDisposableSync(join(tmpdir(), 'nestri-playtest-'))).path
 const [BUILD, OUTPUT] = [join(HOME, 'build'), join(HOME, 'results')]
 const registry = stack.use(await openRegistry(cluster))
-const site = stack.use(await openClusterSite(suite, [], ['networkPolicy.acceptUnenforced=true']))
+// It ends after the site, so that its last rules concern no pod.
+stack.use(await enforcePolicies(cluster, suite.kubeconfig))
+const site = stack.use(await openClusterSite(suite, []))
 const host = await signIn(site.browser, site.hostLink)
 
 /** Runs a line of a pipeline, and returns its output. */
@@ -61,11 +65,14 @@ async function play(link: string): Promise<Page> {
   return page
 }
 
-step('two testers play two builds: one crashes, and one leaves feedback', async () => {
+step('a build passes its check, and two testers play two builds: one crashes, and one leaves feedback', async () => {
   await buildPingus(BUILD)
-  const game = { title: 'Pingus', program: 'start.sh', collect: COLLECT }
+  // The image also becomes the root of a container, where /run usually is a folder.
+  fs.renameSync(join(BUILD, 'start.sh'), join(BUILD, 'run'))
+  const game = { title: 'Pingus', program: 'run', collect: COLLECT }
   fs.writeFileSync(join(BUILD, 'nestri-game.json'), JSON.stringify(game))
   await push('42')
+  await shell('nestri check --game pingus -n nestri --for 10s')
   await shell('nestri invite --game pingus -n nestri --name alpha --json >link.json')
   const { link } = JSON.parse(fs.readFileSync(join(HOME, 'link.json'), 'utf8')) as { link: string }
   const first = await play(link)

@@ -21,7 +21,7 @@ export const LEVELS = ['ci', 'release', 'extended']
  */
 export const BUDGETS = {
   ci: { total: 60, outsideRows: 13 },
-  release: { total: 150, outsideRows: 12 },
+  release: { total: 160, outsideRows: 12 },
 }
 
 const MINUTE_MS = 60_000

@@ -10,7 +10,7 @@ import { finished, pipeline } from 'node:stream/promises'
 import { ResultFolder } from '@nestri/homes/results'
 import type { ContentRange } from '@nestri/protocol/library'
 import { readLimited } from '@nestri/room'
-import { hashOf, messageOf, untilAborted } from '@nestri/runtime'
+import { hashOf, logFailure, messageOf, untilAborted } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import * as v from 'valibot'
 
@@ -37,7 +37,7 @@ export async function serveResults(path: string, options: ResultServerOptions): 
     answer(folder, incoming, response).catch(async (error: unknown) => {
       log.warn({ err: error }, 'request failed')
       // The portal reads a refusal only after it has sent everything.
-      await Promise.allSettled([finished(incoming.resume())])
+      await logFailure(finished(incoming.resume()), 'the refused request has broken off')
       if (response.headersSent) response.destroy()
       else response.writeHead(STATUS.refused).end(messageOf(error))
     })

@@ -131,8 +131,7 @@ test('a session that has never started gets the pull secret that its game had la
   await ask(wish(9, { game: 'private' }))
   await roomsAre(9)
   await until('its session', async () => (await client.get(GAMES, key('private')))?.status?.sessions === 1)
-  const runner = { imagePullSecrets: [{ name: 'registry' }] }
-  await client.mergePatch(GAMES, key('private'), { spec: { room: { runner } } })
+  await client.mergePatch(GAMES, key('private'), { spec: { room: { runner: { imagePullSecrets: [{ name: 'a' }] } } } })
   await until('the secret', async () => (await client.get(ROOMS, key(roomName(9))))?.spec.runner.imagePullSecrets)
   await ask()
   await roomsAre()

@@ -105,5 +105,5 @@ test('every program and script is executable in the image, wherever it lies', as
   writeFiles(root, { 'start.sh': `#!/bin/sh -e\n${programs.map((path) => `./${path} -n x`).join('\n')}` })
   fs.mkdirSync(unpacked)
   execFileSync('tar', ['-xpf', '-', '-C', unpacked], { input: await archiveOf(root) })
-  assert.equal(String(execFileSync('./start.sh', { cwd: unpacked })), 'xxxx')
+  assert.equal(String(execFileSync(join(unpacked, 'start.sh'), { cwd: unpacked })), 'xxxx')
 })

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { SESSION_ROOM } from '@nestri/protocol/library'
 import type { ContentRange } from '@nestri/protocol/library'
-import { makeFolder } from '@nestri/runtime'
+import { logFailure, makeFolder } from '@nestri/runtime'
 import { codeOf } from '../files/problems.ts'
 import { keepingReserve } from '../space.ts'
 
@@ -42,7 +42,7 @@ export class ResultFolder {
     }
     await using folder = await open(this.#folder)
     // Some network file systems cannot sync a folder.
-    await Promise.allSettled([folder.sync()])
+    await logFailure(folder.sync(), "a power cut could lose a tester's files")
   }
 
   /** Hands a range to `use`. Resolves with false instead if the content is missing, or is not that of the record. */
