@@ -41,6 +41,8 @@ const registry = stack.use(await openRegistry(cluster))
 // It ends after the site, so that its last rules concern no pod.
 stack.use(await enforcePolicies(cluster, suite.kubeconfig))
 const site = stack.use(await openClusterSite(suite, []))
+// The operator has checked the network before kube-router ran.
+await kubectl.run(['delete', 'configmap', '-A', '--field-selector=metadata.name=nestri-network-check'])
 const host = await signIn(site.browser, site.hostLink)
 
 /** Runs a line of a pipeline, and returns its output. */
