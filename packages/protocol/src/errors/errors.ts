@@ -87,6 +87,12 @@ const catalogue = {
     status: 503,
     retry: true,
   },
+  ERR_SOCKET_VIEWERS: {
+    message: 'this relay already sends video over WebSockets to {limit} viewers, which is its limit',
+    hint: "Try again later, or from a network that reaches the relay's media ports. The host can add relays.",
+    status: 503,
+    retry: true,
+  },
   ERR_ROOM_TAKEN: {
     message: 'room {room} is held by a runner of epoch {epoch}',
     hint: 'A runner must announce the same epoch with its own token, or a higher one.',

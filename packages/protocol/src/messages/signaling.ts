@@ -122,6 +122,13 @@ const capBitrate = v.object({
   size: v.exactOptional(videoSize),
 })
 export type BitrateCap = v.InferOutput<typeof capBitrate>
+/**
+ * A viewer turns media on this socket on or off (socket-media.ts), and the relay confirms `on` once input can pass. While
+ * it is on, offers still come, but input and congestion control stay with the socket.
+ */
+const socketMedia = v.object({ type: v.literal('socket-media'), on: v.boolean() })
+/** The viewer's decoder needs a key frame on the socket. */
+const keyFrame = v.object({ type: v.literal('key-frame') })
 const ping = v.object({ type: v.literal('ping'), at: v.pipe(v.number(), v.finite()) })
 
 export const viewerMessage = v.variant('type', [
@@ -142,6 +149,8 @@ export const viewerMessage = v.variant('type', [
   newLinks,
   capBitrate,
   emulatorRequest,
+  socketMedia,
+  keyFrame,
   ping,
 ])
 export type ViewerMessage = v.InferOutput<typeof viewerMessage>
@@ -175,6 +184,8 @@ const welcome = v.object({
   iceServers: v.optional(v.pipe(v.array(iceServer), v.maxLength(16)), []),
   /** Always true. A gateway of 0.4.0 sends `cap-bitrate` only if it is. */
   canCapBitrate: v.exactOptional(v.boolean()),
+  /** Whether the relay takes `socket-media`. One of 0.4.0 does not. */
+  canSocketMedia: v.exactOptional(v.boolean()),
 })
 const resumeToken = v.object({ type: v.literal('resume-token'), ...viewerTokens })
 /** What a room without a runner waits for. */
@@ -287,6 +298,7 @@ export const relayToViewer = v.variant('type', [
   renditionChange,
   emulatorAnswer,
   playerReport,
+  socketMedia,
   pong,
   error,
 ])
