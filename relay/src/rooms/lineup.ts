@@ -100,7 +100,7 @@ export class Lineup {
   /** @throws {NestriError} ERR_SEAT */
   act(viewer: string, action: LineupAction, nowMs: number): void {
     if (action.type === 'seat-swap') this.#swap(viewer, action)
-    else if (action.type === 'seat-away' || action.type === 'seat-lend')
+    else if (action.type === 'seat-away' || action.type === 'seat-lend' || action.type === 'seat-decline')
       this.#use(actOnSeats(this.#seats, viewer, { action, nowMs }))
     else if (action.type === 'seat-release' && action.leaving === true) this.#vacate(viewer, 'closed', nowMs)
     else this.#changeSeats(viewer, action, nowMs)

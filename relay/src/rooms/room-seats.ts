@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The seats of one room: applies the decisions of lineup.ts, expires reservations, and stores the players' display
-// names.
+// The seats of one room: applies the decisions of lineup.ts, expires reservations, stores the players' display names,
+// and knows which player has paused the emulator.
 
-import { MAX_LISTED_WAITING } from '@nestri/protocol'
-import type { GamepadPlayer, RelayToViewer, SeatAction, SeatInfo } from '@nestri/protocol'
+import { EMULATOR_PAUSE_MS, MAX_LISTED_WAITING } from '@nestri/protocol'
+import type { EmulatorRequest, GamepadPlayer, RelayToViewer, SeatAction, SeatInfo } from '@nestri/protocol'
 import type { End, RoomViewer } from './peers.ts'
+import { askEmulator, type EmulatedRoom } from './emulator-requests.ts'
 import { Lineup } from './lineup.ts'
 import { PlayerReports } from './player-reports.ts'
 import { changedSeats, connectedHolder, isTaken, nextExpiryMs, seatOf } from './seats.ts'
@@ -33,6 +34,8 @@ export class RoomSeats implements Disposable {
   readonly #lineup: Lineup
   readonly #reports = new PlayerReports()
   #timer: NodeJS.Timeout | undefined
+  #pausedBy: string | undefined
+  #pauseTimer: NodeJS.Timeout | undefined
 
   constructor(options: RoomSeatsOptions) {
     this.#options = options
@@ -59,6 +62,8 @@ export class RoomSeats implements Disposable {
       seats: this.status,
       asks,
       waiting: listed(this.#lineup.seats).map((viewer) => ({ viewer, ...this.#nameOf(viewer) })),
+      ...(this.#pausedBy !== undefined && { pausedBy: this.#pausedBy }),
+      canDecline: true,
       canRemove: true,
       canBeAway: true,
       canSwap: true,
@@ -103,7 +108,18 @@ export class RoomSeats implements Disposable {
   act(viewer: Pick<RoomViewer, 'id' | 'send'>, action: SeatAction): void {
     if (action.type === 'seat-watch' || action.type === 'seat-report')
       this.#reports.take(viewer, action, this.of(viewer.id) !== undefined, performance.now())
-    else this.#change(() => this.#lineup.act(viewer.id, action, performance.now()))
+    else {
+      const news = action.type === 'seat-decline' ? { declined: action.to } : {}
+      this.#change(() => this.#lineup.act(viewer.id, action, performance.now()), news)
+    }
+  }
+
+  /** Passes a request on to the emulator. A pause is announced, because the others see only that their game stands still. */
+  askEmulator(room: EmulatedRoom, viewer: Pick<RoomViewer, 'id' | 'send'>, request: EmulatorRequest): void {
+    const { command } = request
+    askEmulator(room, viewer, request)
+    const hasKeys = this.status.some(({ holder, keys }) => holder === viewer.id && keys === true)
+    if (hasKeys && command.action === 'pause') this.#setPausedBy(command.isOn ? viewer.id : undefined)
   }
 
   resize(count: number): void {
@@ -116,6 +132,17 @@ export class RoomSeats implements Disposable {
 
   [Symbol.dispose](): void {
     clearTimeout(this.#timer)
+    clearTimeout(this.#pauseTimer)
+  }
+
+  /** Like the runner's pause, it ends unless it is renewed. */
+  #setPausedBy(viewer: string | undefined): void {
+    clearTimeout(this.#pauseTimer)
+    if (viewer !== undefined)
+      this.#pauseTimer = setTimeout(() => this.#setPausedBy(undefined), EMULATOR_PAUSE_MS).unref()
+    if (viewer === this.#pausedBy) return
+    this.#pausedBy = viewer
+    this.#options.onChange(this.message)
   }
 
   #nameOf(viewer: string | null): { name?: string } {
@@ -123,7 +150,7 @@ export class RoomSeats implements Disposable {
     return name === undefined ? {} : { name }
   }
 
-  #change(apply: () => void): void {
+  #change(apply: () => void, news: Pick<SeatsMessage, 'declined'> = {}): void {
     const { seats: before, status: previousStatus } = this.#lineup
     apply()
     const { seats: next, status } = this.#lineup
@@ -132,7 +159,7 @@ export class RoomSeats implements Disposable {
     const affected = new Set(changed.flatMap(({ seat, holder }) => [holder, previousStatus[seat]?.holder ?? null]))
     for (const id of affected) if (id !== null) this.#options.onMoved(id, seatOf(next, id))
     const hasOtherQueue = before.asks !== next.asks || listed(before).join() !== listed(next).join()
-    if (changed.length > 0 || hasOtherQueue) this.#options.onChange(this.message)
+    if (changed.length > 0 || hasOtherQueue) this.#options.onChange({ ...this.message, ...news })
     this.#scheduleExpiry()
   }
 

@@ -168,6 +168,8 @@ export function actOnSeats(
       return askSeat(state, viewer, action.seat)
     case 'seat-grant':
       return grantSeat(state, viewer, action)
+    case 'seat-decline':
+      return declineAsk(state, viewer, action)
     case 'seat-release':
       return action.leaving === true ? leaveSeat(state, viewer, nowMs) : releaseSeat(state, viewer, action.seat)
     case 'seat-lend':
@@ -210,6 +212,17 @@ export function grantSeat(
   return lent === true && ownerOfKeys(state) === holder
     ? { ...granted, lent: [...without(state.lent, to), to] }
     : granted
+}
+
+/**
+ * The holder says no. The viewer keeps its place among those who wait for a free seat.
+ * @throws {NestriError} ERR_SEAT when `holder` does not hold it, or `to` does not ask for it
+ */
+function declineAsk(state: Seats, holder: string, { seat, to }: { seat: number; to: string }): Seats {
+  const asks = state.asks.filter((ask) => ask.seat !== seat || ask.viewer !== to)
+  if (at(state, seat).holder !== holder || asks.length === state.asks.length)
+    throw new NestriError('ERR_SEAT', { seat })
+  return { ...state, asks }
 }
 
 /**

@@ -71,6 +71,8 @@ const seatGrant = v.object({
   to: shortText,
   lent: v.exactOptional(v.boolean()),
 })
+/** The holder says no to a viewer that asked. Only while `seats` has `canDecline`. */
+const seatDecline = v.object({ type: v.literal('seat-decline'), seat: counter, to: shortText })
 /** The holder gives its seat up. */
 const seatRelease = v.object({
   type: v.literal('seat-release'),
@@ -87,6 +89,7 @@ const seatSwap = v.object({ type: v.literal('seat-swap'), seat: counter, player:
 export const seatAction = v.variant('type', [
   seatAsk,
   seatGrant,
+  seatDecline,
   seatRelease,
   seatLend,
   seatAway,
@@ -137,6 +140,7 @@ export const viewerMessage = v.variant('type', [
   answer,
   seatAsk,
   seatGrant,
+  seatDecline,
   seatRelease,
   seatLend,
   seatAway,
@@ -241,6 +245,12 @@ const seats = v.object({
       v.maxLength(MAX_LISTED_WAITING),
     ),
   ),
+  /** The viewer whose request has just been declined. Later messages do not repeat it. */
+  declined: v.exactOptional(shortText),
+  /** The viewer who keeps the emulator paused. */
+  pausedBy: v.exactOptional(shortText),
+  /** Missing if the origin or the edge is of 0.4.0, which refuses `seat-decline`. Such an edge drops this field. */
+  canDecline: v.exactOptional(v.boolean()),
   // Always true. Pages and relays of 0.4.0 send the matching requests only if these are set.
   canReport: v.exactOptional(v.boolean()),
   canRemove: v.exactOptional(v.boolean()),
