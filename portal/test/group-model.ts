@@ -3,6 +3,7 @@
 // every secret and code that was ever given out.
 
 import assert from 'node:assert/strict'
+import type { Departure } from '@nestri/protocol/library'
 import type { Client, Site } from './site.ts'
 import { game } from './world.ts'
 
@@ -15,6 +16,7 @@ export const GROUP_ACTIONS = [
   'own',
   'link',
   'friend',
+  'ask',
   'invite',
   'knock',
   'knock',
@@ -44,6 +46,8 @@ interface Member {
   hasFollowed?: boolean
   isAsking?: boolean
   wasExcluded?: boolean
+  /** What they are told about the end of their visit. */
+  departure?: Departure | undefined
 }
 
 interface Claims {
@@ -105,6 +109,7 @@ export class GroupModel {
       own: async () => this.#has('own') || (await this.#add('own', await this.#ada.send('use-as-gamepad', {}))),
       link: async () => await this.#add('link', await this.#ada.send('guest-link', { role: 'player' })),
       friend: async () => await this.#admitFriend(),
+      ask: async () => await this.#ask(),
       invite: async () => await this.#inviteFriend(),
       knock: async () => await this.#knock(),
       answer: async () => await this.#answer(n % 4 > 0),
@@ -114,7 +119,8 @@ export class GroupModel {
         const group = [...this.#members, ...this.#excluded]
         const member = group[n % group.length]
         await this.#tv.send('remove-visitor', { id: member?.id ?? '' })
-        this.#drop((one) => one === member)
+        this.#drop((one) => one === member, 'dismissed')
+        if (member?.kind === 'friend') assert.equal((await this.#bo.view('state')).departure?.reason, 'dismissed')
       },
       change: async () => await this.#change(id, n % 5 > 0),
       settle: async () => await this.#settle(),
@@ -128,7 +134,8 @@ export class GroupModel {
       },
       restart: async () => await this.#site.restart(),
     }
-    if (this.#isQueued && ['code', 'scan', 'link', 'friend', 'invite', 'away'].includes(action)) await this.#settle()
+    if (this.#isQueued && ['code', 'scan', 'link', 'friend', 'ask', 'invite', 'away'].includes(action))
+      await this.#settle()
     this.#site.world.nowMs += 3_000
     await actions[action]()
     this.#listGames()
@@ -165,17 +172,19 @@ export class GroupModel {
   }
 
   async #knock(): Promise<void> {
-    if (this.#members.filter(({ isAsking }) => isAsking).length === 8) return
+    if (this.#members.filter(({ kind, isAsking }) => kind === 'guest' && isAsking).length === 8) return
     const secret = this.#party ?? (await this.#newParty())
     await this.#add('guest', await this.#stranger().send('join-party', { secret, name: 'Kim' }), true)
   }
 
   async #answer(yes: boolean): Promise<void> {
-    const guest = this.#members.find(({ isAsking }) => isAsking)
-    if (guest === undefined) return
-    await this.#tv.send('answer', { id: guest.id, yes })
-    guest.isAsking = false
-    if (!yes) this.#drop((one) => one === guest)
+    const asker = [...this.#members, ...this.#excluded].find(({ isAsking }) => isAsking)
+    if (asker === undefined) return
+    await this.#tv.send('answer', { id: asker.id, yes })
+    asker.isAsking = false
+    if (yes) return
+    this.#drop((one) => one === asker, 'declined')
+    if (asker.kind === 'friend') assert.equal((await this.#bo.view('state')).friends[0]?.request, 'declined')
   }
 
   /** Ada has no page open for two and a half minutes. */
@@ -192,7 +201,7 @@ export class GroupModel {
         'ERR_LIBRARY_STATE',
       )
     }
-    this.#drop(({ kind }) => kind === 'guest')
+    this.#drop(({ kind }) => kind === 'guest', 'idle')
     await this.#site.restart()
   }
 
@@ -207,10 +216,13 @@ export class GroupModel {
 
   /** Whoever asks or is kept out gets neither a pass nor the game's name. */
   async #checkOutsiders(): Promise<void> {
-    for (const { kind, secret } of [...this.#excluded, ...this.#members.filter(({ isAsking }) => isAsking)]) {
+    for (const { kind, secret, isAsking } of [...this.#excluded, ...this.#members.filter((one) => one.isAsking)]) {
       if (kind === 'friend') {
-        if (this.#hidden.has(this.#game))
-          assert.deepEqual((await this.#bo.view('state')).friends, [{ handle: 'ada', name: 'Ada', isExcluded: true }])
+        assert.equal(await this.#bo.attempt('pass', { owner: 'ada' }), 'ERR_NO_SESSION')
+        const { friends } = await this.#bo.view('state')
+        const friend = { handle: 'ada', name: 'Ada', ...(isAsking && { request: 'asked' }) }
+        if (this.#hidden.has(this.#game)) assert.deepEqual(friends, [{ ...friend, isExcluded: true }])
+        else if (this.#has('friend')) assert.deepEqual(friends, [friend])
         continue
       }
       assert.equal(await this.#stranger().attempt('guest-pass', { secret }), 'ERR_NO_SESSION')
@@ -240,19 +252,22 @@ export class GroupModel {
     return this.#members.some((one) => one.kind === kind)
   }
 
-  #drop(isDropped: (member: Member) => boolean): void {
+  #drop(isDropped: (member: Member) => boolean, departure?: Departure): void {
+    for (const member of [...this.#members, ...this.#excluded].filter(isDropped)) member.departure = departure
     if ([...this.#members, ...this.#excluded].filter(isDropped).some(({ kind }) => kind === 'phone' || kind === 'own'))
       this.#code = undefined
     this.#members = this.#members.filter((one) => !isDropped(one))
     this.#excluded = this.#excluded.filter((one) => !isDropped(one))
   }
 
-  async #add(kind: Member['kind'], { secret }: { secret: string }, isAsking = false): Promise<string> {
-    const id = (await this.#tv.view('state')).session?.visitors.at(-1)?.id ?? ''
-    const member = { kind, id, secret, isAsking }
-    this.#members.push(member)
+  async #add(kind: Member['kind'], { secret }: { secret: string }, isAsking = false): Promise<Member> {
+    const { visitors = [] } = (await this.#tv.view('state')).session ?? {}
+    // A friend who was refused before is still in their former place.
+    const at = kind === 'friend' ? visitors.findIndex(({ handle }) => handle === 'bo') : visitors.length - 1
+    const member = { kind, id: visitors[at]?.id ?? '', secret, isAsking }
+    this.#members.splice(at, 0, member)
     this.#everybody.push(member)
-    return id
+    return member
   }
 
   async #newCode(): Promise<string> {
@@ -261,19 +276,27 @@ export class GroupModel {
     return this.#code
   }
 
-  async #admitFriend(): Promise<void> {
-    if (this.#has('friend') || (await this.#bo.attempt('ask', { owner: 'ada' })) !== 'ok') return
+  async #ask(): Promise<Member | undefined> {
+    if (this.#has('friend') || (await this.#bo.attempt('ask', { owner: 'ada' })) !== 'ok') return undefined
     this.#excluded = this.#excluded.filter(({ kind }) => kind !== 'friend')
-    await this.#tv.send('answer', { id: await this.#add('friend', { secret: '' }), yes: true })
+    return await this.#add('friend', { secret: '' }, true)
+  }
+
+  async #admitFriend(): Promise<void> {
+    const friend = await this.#ask()
+    if (friend === undefined) return
+    await this.#tv.send('answer', { id: friend.id, yes: true })
+    friend.isAsking = false
   }
 
   /** The next session waits in the queue until the last room is gone. */
   async #change(id: string, keepGroup: boolean): Promise<void> {
     const outcome = await this.#tv.attempt('play', { game: id, replace: true, keepGroup })
     if (outcome === 'ERR_TOO_OFTEN' || id === this.#game) return
-    this.#drop(({ kind, isAsking }) => !keepGroup || kind === 'link' || isAsking === true)
+    this.#drop(({ kind, isAsking }) => !isAsking && (!keepGroup || kind === 'link'), 'left-behind')
     this.#members.push(...this.#excluded.splice(0))
-    for (const member of this.#members) member.hasFollowed = true
+    this.#members.sort((a, b) => Number(a.isAsking) - Number(b.isAsking))
+    for (const member of this.#members) member.hasFollowed = !member.isAsking
     this.#game = id
     this.#code = undefined
     this.#isQueued = true
@@ -299,10 +322,18 @@ export class GroupModel {
       session.visitors.map(({ id }) => id),
       this.#members.map(({ id }) => id),
     )
-    for (const { secret, kind } of this.#everybody.filter(
-      (one) => ![...this.#members, ...this.#excluded].includes(one),
-    ))
+    const group = [...this.#members, ...this.#excluded]
+    assert.deepEqual(
+      [...session.visitors, ...(session.excluded ?? [])].flatMap(({ id, asks }) => (asks ? id : [])),
+      group.flatMap(({ id, isAsking }) => (isAsking ? id : [])),
+      'the owner sees every open request',
+    )
+    for (const { secret, kind, departure } of this.#everybody.filter((one) => !group.includes(one))) {
       assert.equal(await this.#stranger().attempt('guest-pass', { secret }), 'ERR_GUEST_LINK', `a former ${kind}`)
+      if (kind === 'friend' || departure === undefined) continue
+      const view = await this.#stranger().send('read-guest', { secret, explains: true })
+      assert.deepEqual([view.departure, view.title, view.sessionId], [departure, '', ''])
+    }
     for (const code of this.#codes.filter((one) => one !== this.#code))
       assert.equal(await this.#stranger().attempt('join-phone', { code }), 'ERR_PHONE_CODE')
     if (!this.#has('friend')) assert.equal(await this.#bo.attempt('pass', { owner: 'ada' }), 'ERR_NO_SESSION')
@@ -316,6 +347,7 @@ export class GroupModel {
         kind === 'friend' ? this.#bo.send('pass', { owner: 'ada' }) : this.#stranger().send('guest-pass', { secret })
       if (this.#isQueued) {
         await assert.rejects(pass, { code: 'ERR_NO_SESSION' })
+        if (kind === 'guest') assert.ok((await this.#stranger().send('read-guest', { secret })).isWaiting)
         continue
       }
       const { room, owner, inputOnly = false, player = 0 } = JSON.parse((await pass).token) as Claims

@@ -5,6 +5,7 @@
 // room for each wish.
 
 import type { Game } from '../backend.ts'
+import { noteDepartures } from './departures.ts'
 import type { Accounts, Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
@@ -16,16 +17,15 @@ import { closeParties } from './party.ts'
 import { followPause, isAbsent, pauseLimitMs } from './pauses.ts'
 import { homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
+import { notePlayed } from './recent-games.ts'
 import { applyVideoRules } from './session-video.ts'
 import { endSession, maxSessions, requeueTesters, startUnattended, waitsForGpu } from './sessions.ts'
 import { closeTestLinks, countTest, isOpen, linkOf, ownerOf, runningTestObstacle } from './test-links.ts'
 import { followGpu } from './usage.ts'
-import { dropStaleVisitors } from './visitors.ts'
+import { dropStaleVisitors, everybodyOf, isOwnerHere } from './visitors.ts'
 
 /** A session fails if its room has not appeared this long after its start. */
 const ROOM_CREATION_TIMEOUT_MS = 2 * MINUTE_MS
-/** The length of a person's list of recently played games. */
-const MAX_RECENT_GAMES = 6
 
 /**
  * Updates `state` in place: ends the sessions that must end, updates the rest, and fills free places from the queue.
@@ -103,8 +103,7 @@ function updateSession(state: State, owner: Person, session: Session, facts: Fac
   if (status?.step === 'ready' && session.readyAt === undefined) {
     session.readyAt = nowMs
     if (isAbsent(session, facts)) session.pausedAt = nowMs
-    if (!isInstaller(session, facts))
-      owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT_GAMES)
+    if (!isInstaller(session, facts)) notePlayed(owner, session.game)
   }
   const { readyAt = nowMs, pausedAt } = session
   // Count playing time only at each full minute, so that all sessions share one write.
@@ -118,6 +117,8 @@ function updateSession(state: State, owner: Person, session: Session, facts: Fac
   const isLimited = Number.isFinite(maxLengthMs) && !isInstaller(session, facts)
   session.seconds = isLimited ? Math.max(minSeconds, Math.ceil(maxLengthMs / 1_000)) : 0
   if (session.startedAt !== undefined) countTest(state.accounts, session, facts)
+  const guests = everybodyOf(session).filter(({ guest }) => guest !== undefined)
+  if (guests.length > 0 && !isOwnerHere(session, facts)) noteDepartures(state.play, session, guests, 'idle')
   dropStaleVisitors(state.accounts, session, facts)
   followPlayers(session, facts)
   followWanted(state, session, facts)

@@ -5,6 +5,7 @@
 import { NestriError } from '@nestri/protocol'
 import {
   codecList,
+  DEPARTURES,
   END_REASONS,
   gameEdit,
   graphicsChoice,
@@ -60,6 +61,8 @@ const person = v.object({
   /** Set while they play in somebody else's session. */
   playsAlongSince: v.exactOptional(v.number()),
   recent: names,
+  /** Those of `recent` whose saves were replaced or taken away since they were played. */
+  savesChanged: v.exactOptional(names),
   favourites: v.exactOptional(names),
   /** The party link. It ends with `device`. */
   party: v.exactOptional(v.object({ id: v.string(), hash, device: v.string(), until: v.number() })),
@@ -210,6 +213,8 @@ export const sessionsDocument = v.object({
   closing: v.array(v.pick(session, ['person', 'room', 'usesHostHome', 'test'])),
   /** The id of the last unattended installer that was started, which is not started again. */
   startedInstaller: v.exactOptional(v.string()),
+  /** See departures.ts. The oldest first. */
+  departures: v.exactOptional(v.array(v.object({ who: v.string(), room: v.string(), reason: v.picklist(DEPARTURES) }))),
   ended: v.array(
     v.object({
       person: handle,

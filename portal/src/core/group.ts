@@ -4,7 +4,7 @@
 import type { Accounts, Session, Visitor } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { Facts } from './facts.ts'
-import { dropStaleVisitors, everybodyOf } from './visitors.ts'
+import { dropStaleVisitors, everybodyOf, isAsking } from './visitors.ts'
 
 /** Somebody who is away for this long has probably gone home, and must not hold a low number in the next game. */
 const GONE_MS = 5 * MINUTE_MS
@@ -47,6 +47,13 @@ export function carryGroup(accounts: Accounts, before: Session, next: Session, f
   if (common !== undefined && common.length > 0) next.codecs = common
 }
 
+/** Takes the open requests along, also if the group stays behind. They give no access, so the owner can answer later. */
+export function carryRequests(accounts: Accounts, before: Session, next: Session, facts: Facts): void {
+  for (const { player: _, ...visitor } of everybodyOf(before).filter(isAsking))
+    next.visitors.push({ ...visitor, hasFollowed: true })
+  dropStaleVisitors(accounts, next, facts)
+}
+
 /** The number that a pass asks for, if the game has that many players. */
 export function wantedPlayer(session: Session, { player }: Session | Visitor, facts: Facts): number | undefined {
   return player !== undefined && player < (facts.games.get(session.game)?.seats ?? 0) ? player : undefined
@@ -57,8 +64,9 @@ export function mustWait(session: Session, visitor: Visitor, facts: Facts): bool
   const { room, readyAt } = session
   const isSeated = (member: Session | Visitor): boolean => facts.playerOf(room, passOf(member)) !== undefined
   const hasNumber = (member: Session | Visitor): boolean => wantedPlayer(session, member, facts) !== undefined
+  // A guest may also be let in before the first game is ready.
+  if (readyAt === undefined) return visitor.hasFollowed === true || visitor.guest !== undefined
   if (visitor.hasFollowed !== true) return false
-  if (readyAt === undefined) return true
   if (facts.isPassConnected(visitor.id) || hasNumber(visitor)) return false
   return facts.nowMs - readyAt < HEAD_START_MS && !playersOf(session).filter(hasNumber).every(isSeated)
 }

@@ -21,7 +21,7 @@ function merge({ shared, edits = [], people }: ByGame, former: string, id: strin
   const edit = edits.find(({ game }) => game === id) ?? edits.find(({ game }) => game === former)
   if (edit !== undefined) edit.game = id
   for (const person of people) {
-    for (const list of ['recent', 'favourites'] as const)
+    for (const list of ['recent', 'savesChanged', 'favourites'] as const)
       if (person[list]?.includes(former))
         person[list] = [...new Set(person[list].map((one) => (one === former ? id : one)))]
   }

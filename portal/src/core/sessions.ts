@@ -4,15 +4,17 @@
 import { NestriError } from '@nestri/protocol'
 import type { CommandBody, PlayerScreen } from '@nestri/protocol/library'
 import type { Game } from '../backend.ts'
+import { noteDepartures } from './departures.ts'
 import type { Person, Play, Session, State } from './documents.ts'
 import { MINUTE_MS, newPassId, refusal } from './facts.ts'
 import type { End, Facts } from './facts.ts'
 import { isForHosts, problemFor } from './games.ts'
-import { carryGroup } from './group.ts'
+import { carryGroup, carryRequests } from './group.ts'
 import { count, countedUntilMs, leftTodayMs } from './minutes.ts'
 import { findPerson, maySee } from './people.ts'
 import { countedTestUntilMs, countTest, testEndOf } from './test-links.ts'
 import { testProgress, usageOf } from './usage.ts'
+import { everybodyOf } from './visitors.ts'
 
 const MAX_ENDED = 100
 const MAX_DETAIL_CHARS = 400
@@ -50,10 +52,13 @@ export function play(state: State, person: Person, request: PlayRequest, facts: 
   if (!hasMinutes && game.onlyFor === undefined) throw new NestriError('ERR_NO_MINUTES')
   if (before !== undefined && replace !== true && restart !== before.room)
     throw new NestriError('ERR_HAS_SESSION', { title: before.title })
-  if (before !== undefined) endSession(state, before, { reason: 'left' }, facts)
-  dismiss(state.play, person.handle)
   const session = newSession(person.handle, game, request, facts)
-  if (before !== undefined && keepGroup === true) carryGroup(state.accounts, before, session, facts)
+  if (before !== undefined) {
+    if (keepGroup === true) carryGroup(state.accounts, before, session, facts)
+    carryRequests(state.accounts, before, session, facts)
+    endSession(state, before, { reason: 'left' }, facts, session)
+  }
+  dismiss(state.play, person.handle)
   queueBeforeTesters(state.play, [session])
 }
 
@@ -128,7 +133,8 @@ function wishesOf(request: PlayRequest): Partial<Session> {
   }
 }
 
-export function endSession({ accounts, play }: State, session: Session, end: End, facts: Facts): void {
+/** @param next the owner's session that replaces it */
+export function endSession({ accounts, play }: State, session: Session, end: End, facts: Facts, next?: Session): void {
   const { person, game, title, room, usesHostHome, readyAt, test } = session
   const owner = findPerson(accounts, person)
   let endMs = facts.nowMs
@@ -146,6 +152,9 @@ export function endSession({ accounts, play }: State, session: Session, end: End
   if (session.startedAt !== undefined) play.closing.push({ person, room, usesHostHome, ...(test && { test }) })
   play.sessions = play.sessions.filter((other) => other.room !== room)
   play.queue = play.queue.filter((other) => other.room !== room)
+  const following = next === undefined ? [] : everybodyOf(next).map(({ id }) => id)
+  const leaving = everybodyOf(session).filter(({ id }) => !following.includes(id))
+  noteDepartures(play, session, leaving, next === undefined ? end.reason : 'left-behind')
   const detail = detailFor(owner, end)
   if (end.reason !== 'left' && test === undefined)
     play.ended = [...play.ended, { person, title, reason: end.reason, ...detail }].slice(-MAX_ENDED)

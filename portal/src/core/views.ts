@@ -13,6 +13,7 @@ import type {
   SessionView,
   VisitorView,
 } from '@nestri/protocol/library'
+import { departureOf } from './departures.ts'
 import { deviceId, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
 import type { Accounts, Person, Session, State, Visitor } from './documents.ts'
@@ -33,13 +34,14 @@ const WARNING_MS = 2 * MINUTE_MS
 
 export function libraryState(state: State, caller: Caller, facts: Facts): LibraryState {
   const { person, device } = caller
-  const { handle, name, role, recent, favourites } = person
+  const { handle, name, role, recent, savesChanged, favourites } = person
   const session = sessionOf(state.play, handle)
   const ended = state.play.ended.find((one) => one.person === handle)
   const left = Math.max(0, Math.ceil(leftTodayMs(state.accounts.limits, person, session, facts.nowMs) / MINUTE_MS))
   const playsOnly = device.by === 'code'
   const { closed } = state.accounts
   const party = openParty(person, facts.nowMs)
+  const departure = departureOf(state.play, handle)
   return {
     me: {
       handle,
@@ -52,10 +54,12 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
     },
     devices: playsOnly ? [] : deviceViews(person, facts),
     recent,
+    ...(savesChanged && { savesChanged }),
     ...(favourites && { favourites }),
     ...(party && { party: { id: party.id, expiresUnixMs: party.until } }),
     ...(session && { session: sessionView(state, session, facts) }),
     ...(ended && { ended }),
+    ...(departure && { departure }),
     ...(closed && { closed: { message: closed.message, endsUnixMs: closed.endsAt } }),
     friends: [...state.play.sessions, ...state.play.queue]
       .filter((one) => one !== session && one.test === undefined)
@@ -117,7 +121,7 @@ function peopleOf(accounts: Accounts, session: Session, facts: Facts): Pick<Sess
     isRemoved !== true && (request !== 'declined' || facts.isPassConnected(id))
   return {
     visitors: visitors.filter(isListed).map(view),
-    ...(excluded.length > 0 && { excluded: excluded.map(view) }),
+    ...(excluded.some(isListed) && { excluded: excluded.filter(isListed).map(view) }),
   }
 }
 
@@ -242,10 +246,10 @@ function visitView(
 function friendView(state: State, session: Session, caller: Caller, facts: Facts): FriendView | undefined {
   const owner = named(state.accounts, session.person)
   const visitor = findVisitor(session, caller)
-  if (!maySee(state.accounts, caller.person, facts.games.get(session.game)))
-    return session.excluded?.some(({ person }) => person === caller.person.handle)
-      ? { ...owner, isExcluded: true }
-      : undefined
+  if (!maySee(state.accounts, caller.person, facts.games.get(session.game))) {
+    const excluded = session.excluded?.find(({ person }) => person === caller.person.handle)
+    return excluded && { ...owner, isExcluded: true, ...(excluded.request && { request: excluded.request }) }
+  }
   if (session.readyAt === undefined && visitor?.hasFollowed !== true) return undefined
   const access = accessOf(session, caller)
   return {

@@ -6,9 +6,10 @@ import type { Role } from '@nestri/protocol'
 import { GUEST_SUFFIX } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
 import type { Game } from '../backend.ts'
+import { noteDepartures } from './departures.ts'
 import { deviceId, isHost, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
-import type { Accounts, Device, Person, Session, State, Visitor } from './documents.ts'
+import type { Accounts, Device, Person, Play, Session, State, Visitor } from './documents.ts'
 import { MINUTE_MS, newPassId, newSecret, refusal } from './facts.ts'
 import type { Facts } from './facts.ts'
 import { isSandboxed } from './games.ts'
@@ -59,20 +60,25 @@ export function ask(session: Session, caller: Caller, facts: Facts): void {
 }
 
 /** Returns who had asked. */
-export function answer(session: Session, id: string, yes: boolean): string {
-  const visitor = session.visitors.find((one) => one.id === id && one.request === 'asked')
+export function answer(play: Play, session: Session, id: string, yes: boolean): string {
+  const visitor = everybodyOf(session).find((one) => one.id === id && isAsking(one))
   if (visitor === undefined) throw refusal('this request is no longer open')
   if (yes) {
     visitor.role = 'player'
     delete visitor.request
   } else if (visitor.guest === undefined) visitor.request = 'declined'
-  else keepVisitors(session, (one) => one.id !== id)
+  else {
+    noteDepartures(play, session, [visitor], 'declined')
+    keepVisitors(session, (one) => one.id !== id)
+  }
   return visitor.person ?? `${visitor.guest?.name}${GUEST_SUFFIX}`
 }
 
 /** Returns whom it has removed. A new id makes their passes and resume tokens worthless. */
-export function removeVisitor(session: Session, id: string, facts: Facts): string {
-  const { person, phone, guest } = everybodyOf(session).find((one) => one.id === id) ?? {}
+export function removeVisitor(play: Play, session: Session, id: string, facts: Facts): string {
+  const removed = everybodyOf(session).filter((one) => one.id === id)
+  const { person, phone, guest } = removed[0] ?? {}
+  noteDepartures(play, session, removed, 'dismissed')
   keepVisitors(session, (one) => one.id !== id)
   if (person !== undefined) session.visitors.push({ id: newPassId(facts), person, role: 'spectator', isRemoved: true })
   return person ?? (guest && guest.name + GUEST_SUFFIX) ?? (phone === undefined ? 'guest link' : 'phone')
@@ -111,6 +117,11 @@ export function everybodyOf({ visitors, excluded = [] }: Session): Visitor[] {
   return [...visitors, ...excluded]
 }
 
+/** Whether the visitor waits for the owner's answer. */
+export function isAsking({ request }: Visitor): boolean {
+  return request === 'asked'
+}
+
 /** Why a guest or phone may know nothing of the session's game. Undefined if they may. */
 export function outsideOf(session: Session, visitor: Visitor, facts: Facts): 'asking' | 'excluded' | undefined {
   if (visitor.guest !== undefined && visitor.request !== undefined) return 'asking'
@@ -135,8 +146,8 @@ export function isOwnerHere({ person, pass, readyAt }: Session, facts: Facts): b
 
 /**
  * Drops friends who were removed from the library or have lost the right to watch, the guest links, phones and code of
- * devices that are gone, and the guests of a party that has ended. Of the group, those whom the game's rules keep out move
- * to `excluded`, and others who have lost the right to the game are dropped.
+ * devices that are gone, and the guests of a party that has ended. Of the group and of those who ask to join it, those whom
+ * the game's rules keep out move to `excluded`. Others who have lost the right to the game are dropped.
  */
 export function dropStaleVisitors(accounts: Accounts, session: Session, facts: Facts): void {
   const owner = findPerson(accounts, session.person)
@@ -153,7 +164,7 @@ export function dropStaleVisitors(accounts: Accounts, session: Session, facts: F
   const keptOut = session.visitors.filter((visitor) => isKeptOut(accounts, visitor, facts.games.get(session.game)))
   if (keptOut.length === 0) return
   keepVisitors(session, (visitor) => !keptOut.includes(visitor))
-  session.excluded = [...(session.excluded ?? []), ...keptOut.filter(({ role }) => role === 'player')]
+  session.excluded = [...(session.excluded ?? []), ...keptOut.filter((one) => one.role === 'player' || isAsking(one))]
 }
 
 /** A game that has left the catalog runs on, and keeps its visitors. */

@@ -5,6 +5,7 @@ import type { HomeView, hostSavesCommands } from '@nestri/protocol/library'
 import { refusal } from '../core/facts.ts'
 import { assignHome, counterpartOf, ownerOf, releaseHandle } from '../core/home-owners.ts'
 import { findPerson } from '../core/people.ts'
+import { noteChangedSaves } from '../core/recent-games.ts'
 import { applyChange, authorize } from './context.ts'
 import type { Context } from './context.ts'
 import type { Handlers } from './saves-commands.ts'
@@ -31,6 +32,7 @@ export const HOME_HANDLERS: Handlers<keyof typeof hostSavesCommands> = {
     await applyChange(context, ({ accounts }) => {
       authorize(context)
       for (const one of [home, counterpartOf(accounts, person, home)]) requireUnused(context, one)
+      for (const handle of [ownerOf(accounts, home), person]) noteChangedSaves(findPerson(accounts, handle))
       assignHome(accounts, home, person)
     })
     context.exchange.target = `${home} to ${person}`

@@ -177,9 +177,11 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     return { target: '' }
   },
   answer: ({ id, yes }, change) => ({
-    target: `${answer(ownOrQueuedSession(change), id, yes)}: ${yes ? 'yes' : 'no'}`,
+    target: `${answer(change.state.play, ownOrQueuedSession(change), id, yes)}: ${yes ? 'yes' : 'no'}`,
   }),
-  'remove-visitor': ({ id }, change) => ({ target: removeVisitor(ownOrQueuedSession(change), id, change.facts) }),
+  'remove-visitor': ({ id }, change) => ({
+    target: removeVisitor(change.state.play, ownOrQueuedSession(change), id, change.facts),
+  }),
 
   'guest-link': ({ role }, change) => ({
     target: role,

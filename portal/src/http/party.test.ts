@@ -63,3 +63,17 @@ test('guests who type the same name get a number', async () => {
     ['Kim (guest)', 'Kim 2 (guest)', 'Kim 3 (guest)'],
   )
 })
+
+test('visitors learn why their session has ended, and a page of 0.4.0 still gets the refusal', async () => {
+  await using site = await Site.open()
+  const [ada, bo, guest] = [await site.invite('Ada'), await site.invite('Bo'), site.client()]
+  await ada.send('play', { game: 'kart' })
+  await ada.send('invite-friend', { person: 'bo' })
+  const link = await ada.send('guest-link', { role: 'player' })
+  const { session } = await ada.view('state')
+  await site.host.send('end-session', { person: 'ada' })
+  assert.deepEqual((await bo.view('state')).departure, { sessionId: session?.id, reason: 'host' })
+  assert.equal((await guest.send('read-guest', { ...link, explains: true })).departure, 'host')
+  assert.equal(await guest.attempt('read-guest', link), 'ERR_GUEST_LINK')
+  assert.equal(await guest.attempt('read-guest', { secret: 'bo', explains: true }), 'ERR_GUEST_LINK')
+})

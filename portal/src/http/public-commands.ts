@@ -3,7 +3,9 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { CommandBody, CommandResult, publicCommands } from '@nestri/protocol/library'
+import { hashOf } from '@nestri/runtime'
 import { admitGuest } from '../core/admissions.ts'
+import { departureOf } from '../core/departures.ts'
 import { deviceId, removeDevice } from '../core/devices.ts'
 import { isTimeZone } from '../core/documents.ts'
 import type { Person } from '../core/documents.ts'
@@ -60,8 +62,11 @@ export const PUBLIC_HANDLERS: Handlers = {
     exchange.target = session.person
     return await signPass(context, admitGuest(library.state, body, library.facts()))
   },
-  'read-guest': ({ secret }, context) => {
-    const { library } = context
+  'read-guest': ({ secret, explains }, context) => {
+    const { library, now } = context
+    // A page of 0.4.0 waits for the refusal.
+    const departure = explains === true ? departureOf(library.state.play, hashOf(secret))?.reason : undefined
+    if (departure !== undefined) return { sessionId: '', title: '', name: '', nowUnixMs: now(), departure }
     const { session, visitor } = guess(context, () => guestOf(library.state, secret))
     return guestView(library.state, session, visitor, library.facts())
   },

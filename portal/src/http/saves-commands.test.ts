@@ -168,3 +168,32 @@ test("the host's limits reach jobs, uploads and sessions, also after a restart",
   await ada.send('play', { game: 'kart' })
   assert.deepEqual(site.world.wishes[0]?.savesLimits, limits)
 })
+
+test('a game whose saves were replaced, reassigned or deleted no longer continues, until it is played again', async () => {
+  const changed = async (): Promise<unknown> => (await bo.view('state')).savesChanged
+  const play = async (): Promise<void> => {
+    await bo.send('play', { game: 'kart' })
+    site.world.operate()
+    await bo.send('dismiss', {})
+    await bo.send('end', {})
+    site.world.operate()
+    assert.equal(await changed(), undefined)
+  }
+  await play()
+  const started = await ada.send('download-saves', { game: 'kart' })
+  await finish(ada, started)
+  const bytes = readFileSync(join(root, 'transfers', started.job))
+  const job = await bo.send('upload-saves', { game: 'kart', name: 'a.tgz', bytes: bytes.length, isPreview: true })
+  await bo.send('upload-part', { ...job, offset: 0, base64: bytes.toString('base64') })
+  await finish(bo, job)
+  assert.equal(await changed(), undefined, 'a preview changes nothing')
+  await bo.send('confirm-upload', job)
+  await finish(bo, job)
+  assert.deepEqual(await changed(), ['kart'])
+  await play()
+  await finish(site.host, await site.host.send('delete-home', { home: 'bo' }))
+  assert.deepEqual(await changed(), ['kart'])
+  await play()
+  await site.host.send('assign-home', { home: 'ada', person: 'bo' })
+  assert.deepEqual(await changed(), ['kart'])
+})

@@ -5,6 +5,9 @@ import { NestriError } from '@nestri/protocol'
 import type { Command } from '@nestri/protocol/library'
 import type { HomeJobs } from '../backend.ts'
 import { refusal } from '../core/facts.ts'
+import { ownerOf } from '../core/home-owners.ts'
+import { findPerson } from '../core/people.ts'
+import { noteChangedSaves } from '../core/recent-games.ts'
 import type { JobRequest } from '../saves/jobs.ts'
 import { authorize } from './context.ts'
 import type { Context } from './context.ts'
@@ -14,6 +17,8 @@ interface Order extends Omit<JobRequest, 'person'> {
   /** For the audit log, after the home's name. */
   detail?: string
 }
+
+const CHANGES: readonly Command[] = ['restore-saves', 'upload-saves', 'attach-saves', 'delete-home']
 
 /** @throws {NestriError} if the backend has none */
 export function homeJobsOf({ backend }: Context): HomeJobs {
@@ -36,7 +41,7 @@ export async function orderJob(
   context: Context,
   { action, detail = '', work, ...request }: Order,
 ): Promise<{ job: string }> {
-  const { audit, exchange, savesJobs, onError } = context
+  const { audit, exchange, library, savesJobs, onError } = context
   const { home } = request
   const onlyLooks = action === 'read-saves' || action === 'measure-home'
   const check = (): string => {
@@ -54,7 +59,14 @@ export async function orderJob(
     try {
       check()
       const result = await work(...args)
-      if (result.preview === undefined) record('ok')
+      if (result.preview !== undefined) return result
+      record('ok')
+      if (CHANGES.includes(action))
+        await library
+          .updateNow(({ accounts }) =>
+            noteChangedSaves(findPerson(accounts, ownerOf(accounts, home)), result.lastChange?.games),
+          )
+          .catch(onError)
       return result
     } catch (error) {
       const known = error instanceof NestriError ? error : new NestriError('ERR_INTERNAL')

@@ -127,8 +127,8 @@ export const publicCommands = {
     tab: v.exactOptional(shortText),
     keyboardLayout: v.exactOptional(keyboardLayout),
   }),
-  /** Every 2 s, with the same secret. */
-  'read-guest': v.object({ secret: shortText }),
+  /** Every 2 s, with the same secret. With `explains`, a secret that has just ended gets the reason, and no refusal. */
+  'read-guest': v.object({ secret: shortText, explains: v.exactOptional(v.boolean()) }),
   /** Exchanges the code of `?scan#guest=CODE` for a phone's own secret. With its `earlier` one, a phone keeps its place. */
   'join-phone': v.object({ code: shortText, earlier: v.exactOptional(shortText) }),
   /** Makes another person of this device the current one. A locked profile needs its PIN. */

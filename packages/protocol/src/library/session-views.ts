@@ -8,10 +8,6 @@ import type { Ending } from './guests.ts'
 export const STEPS = ['queue', 'node', 'volume', 'image', 'game', 'ready'] as const
 export type Step = (typeof STEPS)[number]
 
-/** `left`: its owner ended it. `quit`: the game ended. `idle`: its owner was away. `removed`: the game or the right to it is gone. */
-export const END_REASONS = ['left', 'quit', 'idle', 'untouched', 'time', 'host', 'removed', 'failed'] as const
-export type EndReason = (typeof END_REASONS)[number]
-
 export interface VisitorView {
   id: string
   /** Missing for a guest link and a phone. */

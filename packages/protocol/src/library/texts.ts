@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the page and the window of `nestri view` say about a session. Pure.
 
-import type { Ending } from './guests.ts'
-import type { EndReason, SessionView, Step } from './session-views.ts'
+import type { Departure, Ending, EndReason } from './guests.ts'
+import type { SessionView, Step } from './session-views.ts'
 import type { LibraryState } from './views.ts'
 
 const STEP_TEXTS: Readonly<Record<Step, string>> = {
@@ -23,6 +23,22 @@ const END_TEXTS: Readonly<Record<EndReason, string>> = {
   host: 'was ended by the host.',
   removed: 'is no longer in your library.',
   failed: "has stopped. The host's page has the details.",
+}
+
+/** For a visitor. `offline`: their page has found the session gone after an outage, and the portal knows no reason. */
+export const DEPARTURE_TEXTS: Readonly<Record<Departure | 'offline', string>> = {
+  declined: 'Your friend said not now.',
+  dismissed: 'Your friend has removed you from the session.',
+  'left-behind': 'Your friend has started another game without you.',
+  left: 'Your friend has ended the session.',
+  quit: 'The game has quit.',
+  idle: 'Your friend was away for too long.',
+  untouched: 'The session ended because nobody was playing.',
+  time: "The session ended because your friend's time is up.",
+  host: 'The host has ended the session.',
+  removed: "The game is no longer in your friend's library.",
+  failed: 'The game has stopped because of an error.',
+  offline: 'The session ended while the library was offline. The host may have restarted it.',
 }
 
 const ENDING_TEXTS: Readonly<Record<Ending['reason'], string>> = {

@@ -8,12 +8,12 @@ import type { GameEdit, LibraryLimits, OwnLimits, PersonRole } from './commands.
 import type { SystemCounts } from './game-filter.ts'
 import type { FoundView, GameView } from './game-views.ts'
 import type { GraphicsChoice, GraphicsView } from './graphics.ts'
-import type { Ending } from './guests.ts'
+import type { Departure, Ending, EndReason } from './guests.ts'
 import type { PartyLinkView } from './party.ts'
 import type { InstallView, Program } from './programs.ts'
 import type { ChangedFile, SandboxedGame } from './sandbox.ts'
 import type { SavesLimits } from './saves.ts'
-import type { EndReason, SessionView } from './session-views.ts'
+import type { SessionView } from './session-views.ts'
 import type { TestEnd } from './test-results.ts'
 import type { TestLinkView, TestTokenView } from './testers.ts'
 import type { VideoRules } from './video.ts'
@@ -55,7 +55,7 @@ export interface FriendView extends Named {
   access?: Role
   request?: 'asked' | 'declined'
   isInvited?: true
-  /** The caller is in the group, but may not join this game. They follow into the next. */
+  /** The caller is in the group, but may not join this game. They follow into the next. With `request`, they are not admitted yet. */
   isExcluded?: true
   /** These three are as in `GuestView`, and need `access`. */
   sessionId?: string
@@ -85,12 +85,16 @@ export interface LibraryState {
   devices: DeviceView[]
   /** Ids of games, the last played first. */
   recent: string[]
+  /** Those of `recent` whose saves were replaced or taken away since they were played. */
+  savesChanged?: string[]
   favourites?: string[]
   /** The caller's party link. */
   party?: PartyLinkView
   session?: SessionView
   /** How the last session ended, unless its owner ended it. */
   ended?: { title: string; reason: EndReason; detail?: string }
+  /** The last session of a friend that the caller had to leave, and why. */
+  departure?: { sessionId: string; reason: Departure }
   friends: FriendView[]
 }
 
