@@ -91,8 +91,7 @@ export class GamepadControl {
   /** Whether the gamepad on the screen is wanted; undefined if this page cannot have one. */
   get wantsTouch(): boolean | undefined {
     const { isTouchDevice, visit, hasKeys } = this.#options
-    // A TV's remote is a coarse pointer too.
-    if (!isTouchDevice() || navigator.maxTouchPoints === 0 || visit?.mode === 'screen') return undefined
+    if (!isTouchDevice() || visit?.mode === 'screen') return undefined
     if (this.all.isPhysicalInUse && !this.#keepsTouch) return false
     if (visit?.mode === 'gamepad') return true
     const preference = remembered(TOUCH_GAMEPAD_KEY)

@@ -79,6 +79,7 @@ export class PlayControl {
     attributes: { type: 'button', title: 'Menu', 'aria-label': 'Menu' },
     onClick: () => this.#options.onMenu(),
   })
+  /** Matches for fingers and for a TV's remote. Neither has a mouse to capture or free. */
   readonly #fingers: MediaQueryList = matchMedia('(pointer: coarse)')
   #mouseMode: MouseMode
   #mouseSpeed = Number(remembered(MOUSE_SPEED_KEY) ?? 1) || 1
@@ -163,7 +164,7 @@ export class PlayControl {
     const requested = performance.now() < this.#requestedUntilMs
     const { permission, hasKeys, visit } = this.#options
     // Fingers have nothing to free, and on a shared screen the note would cover other people's game.
-    if (this.isTouchDevice || visit?.mode === 'screen') return undefined
+    if (this.#fingers.matches || visit?.mode === 'screen') return undefined
     if (this.engaged || requested || this.text.isOpen || permission() !== 'yes' || !hasKeys()) return undefined
     return this.#hasPlayed ? 'free' : 'seat'
   }
@@ -227,7 +228,7 @@ export class PlayControl {
 
   /** What fingers on the picture do; undefined where there are none. */
   get touchMode(): TouchMode | undefined {
-    if (!this.#fingers.matches) return undefined
+    if (!this.isTouchDevice) return undefined
     return remembered(TOUCH_MODE_KEY) === 'trackpad' ? 'trackpad' : 'direct'
   }
 
@@ -238,7 +239,7 @@ export class PlayControl {
 
   /** Whether the person holds a device that is played with fingers. */
   get isTouchDevice(): boolean {
-    return this.#fingers.matches
+    return this.#fingers.matches && navigator.maxTouchPoints > 0 && !isTv()
   }
 
   /** How far a captured mouse goes in the game, against the hand's own movement. */
@@ -259,7 +260,7 @@ export class PlayControl {
     }
     if (!this.canType) return
     // A finger can still point in the game meanwhile.
-    if (!this.isTouchDevice) this.releaseInput()
+    if (!this.#fingers.matches) this.releaseInput()
     this.text.open()
     this.update()
   }
@@ -301,7 +302,7 @@ export class PlayControl {
 
   #wantsInput(): boolean {
     const isRequested = performance.now() < this.#requestedUntilMs
-    if (this.isTouchDevice) return isRequested || !this.engaged
+    if (this.#fingers.matches) return isRequested || !this.engaged
     // A console needs no pointer lock, and so no click, when its seat comes back.
     return !this.text.isOpen && (isRequested || (!this.#hasPlayed && isConsole(this.#options.visit?.system)))
   }
@@ -311,7 +312,7 @@ export class PlayControl {
     this.#hasPlayed = true
     this.#capture.engage({ isTyping: this.text.isOpen })
     if (this.mouseMode === 'captured') void this.#lock()
-    else if (!this.isTouchDevice) this.#explain('F10 or the handle at the top opens the menu.')
+    else if (!this.#fingers.matches) this.#explain('F10 or the handle at the top opens the menu.')
   }
 
   /** Tells once per visit how to get out. */

@@ -3,6 +3,7 @@
 
 import { GAMEPAD_BUTTONS } from '@nestri/protocol'
 import { readGamepad } from '../../room/input/gamepad-layout.ts'
+import type { Gesture } from '../../room/input/gamepad-setup.ts'
 import { physicalGamepads } from '../../room/input/setups.ts'
 import { pageHistory, update } from '../data/store.ts'
 import { takeBack, topDialog } from './back.ts'
@@ -38,6 +39,15 @@ let areGamepadsHeld = false
 export function holdGamepads(): () => void {
   areGamepadsHeld = true
   return () => void setTimeout(() => (areGamepadsHeld = false), REPEAT_MS.first)
+}
+
+/** For a gamepad of unknown layout: a tap moves to the top dialog's next button, and a hold presses the one that has the focus. */
+export function operateByOneButton(gesture: Gesture): void {
+  const buttons = [...(topDialog()?.querySelectorAll('button') ?? [])]
+  const at = buttons.findIndex((button) => button === document.activeElement)
+  document.documentElement.dataset['gamepad'] = ''
+  if (gesture === 'hold') buttons[at]?.click()
+  else buttons[(at + 1) % buttons.length]?.focus()
 }
 
 /** Whether the focus is moved by a remote, a gamepad or arrow keys, and not by a pointer. */

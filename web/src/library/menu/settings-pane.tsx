@@ -72,10 +72,8 @@ function Sound({ page: { sound, control } }: { page: RoomPage }): VNode {
   return (
     <>
       <Switch label="Sound" value={!sound.isMuted} onChange={() => sound.toggle()} />
-      {/* Phones have buttons for it, and an iPhone ignores a page's volume. A TV's remote is a coarse pointer too. */}
-      {!(control.isTouchDevice && navigator.maxTouchPoints > 0) && (
-        <Steps label="Volume" text={`${Math.round(100 * volume)} %`} onStep={step} />
-      )}
+      {/* Phones have buttons for it, and an iPhone ignores a page's volume. */}
+      {!control.isTouchDevice && <Steps label="Volume" text={`${Math.round(100 * volume)} %`} onStep={step} />}
     </>
   )
 }

@@ -99,10 +99,15 @@ export function analogButtons(valueOf: (control: Control) => number): GamepadRea
   })
 }
 
-/** What the pad does at the moment. One in a layout that nobody knows is taken for a standard one. */
+/** A pad in a layout that nobody knows is taken for a standard one. */
+export function layoutOf({ mapping, axes, buttons }: GamepadReading): Layout {
+  return mapping === 'standard' ? STANDARD : (OTHERS[`${buttons.length} ${axes.length}`] ?? STANDARD)
+}
+
+/** What the pad does at the moment. */
 export function readGamepad(gamepad: GamepadReading): GamepadState {
   const { axes, buttons } = gamepad
-  const layout = gamepad.mapping === 'standard' ? STANDARD : (OTHERS[`${buttons.length} ${axes.length}`] ?? STANDARD)
+  const layout = layoutOf(gamepad)
   const axis = (index: number): number => Math.max(-1, Math.min(1, axes[index] ?? 0))
   const pressed = new Set(layout.buttons.filter((_, i) => buttons[i]?.pressed === true))
   const [x = 0, y = 0] = layout.directions?.map(axis) ?? []

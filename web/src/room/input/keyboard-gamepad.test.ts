@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { GAMEPAD_BUTTONS } from '@nestri/protocol'
 import { readGamepad } from './gamepad-layout.ts'
-import { KeyboardGamepad, keyboardUse } from './keyboard-gamepad.ts'
+import { GAMEPAD_KEYS, KeyboardGamepad, keyboardUse, withKeys } from './keyboard-gamepad.ts'
 import { VirtualGamepad } from './virtual-gamepad.ts'
 
 test('only player 1 of a console sends plain keys, and a seat without keys is always a gamepad', () => {
@@ -37,4 +37,10 @@ test('keys press buttons for long enough, tilt sticks, and never press opposite 
   assert.equal(downAfter(0), 'left')
   keyboard.releaseAll()
   assert.deepEqual([downAfter(60), gamepad.axes], ['', [0, 0, 0, 0]])
+})
+
+test('keys that were not set stay, and a control whose key is taken gets the one that has become free', () => {
+  const chosen = { up: 'KeyW', down: 'KeyN', left: 'ArrowRight', right: 'ArrowLeft' }
+  assert.deepEqual(withKeys(GAMEPAD_KEYS, chosen), { ...GAMEPAD_KEYS, ...chosen, rightShoulder: 'ArrowUp' })
+  assert.deepEqual(withKeys({ up: 'KeyW' }, { down: 'KeyW' }), { down: 'KeyW' })
 })

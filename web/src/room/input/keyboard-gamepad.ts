@@ -30,6 +30,19 @@ export const STICK_KEYS = [
   ['KeyT', 'KeyF', 'KeyG', 'KeyH'],
 ] as const
 
+/** `before` with the keys of `chosen`. A control whose key is taken gets the one that has become free, so none is lost. */
+export function withKeys(before: KeyBindings, chosen: KeyBindings): KeyBindings {
+  const keys = { ...before }
+  for (const [control, code] of Object.entries(chosen) as [Control, string][]) {
+    const holder = (Object.keys(keys) as Control[]).find((other) => keys[other] === code)
+    const freed = keys[control]
+    if (holder !== undefined && freed !== undefined) keys[holder] = freed
+    else if (holder !== undefined) delete keys[holder]
+    keys[control] = code
+  }
+  return keys
+}
+
 export interface KeyboardUse {
   isGamepad: boolean
   /** Whether the player may choose. */
