@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Mute and volume, and turning the sound on when the browser has refused it.
 
+import { remember, remembered } from '../shared/storage.ts'
 import type { Player } from './media/player.ts'
 
+const VOLUME_KEY = 'nestri:volume'
 const SOUND_OFF = 'The browser keeps the sound off. Press a key, or switch it on in the menu.'
 
 export interface SoundControlOptions {
@@ -12,12 +14,16 @@ export interface SoundControlOptions {
 }
 
 export class SoundControl {
-  volume = 1
+  /** 0..1. The device remembers it. */
+  volume: number
   readonly #options: SoundControlOptions
   #wasRefused = false
 
   constructor(options: SoundControlOptions) {
     this.#options = options
+    const stored = Number(remembered(VOLUME_KEY) ?? 1)
+    this.volume = stored >= 0 && stored <= 1 ? stored : 1
+    options.player.setVolume(this.volume)
   }
 
   get isMuted(): boolean {
@@ -52,6 +58,7 @@ export class SoundControl {
   setVolume(volume: number): void {
     const { player, onChange } = this.#options
     this.volume = volume
+    remember(VOLUME_KEY, String(volume))
     player.setVolume(volume)
     if (player.muted && volume > 0) this.start()
     onChange()

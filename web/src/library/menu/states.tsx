@@ -153,7 +153,8 @@ function Slot({ link, slot, atUnixMs, changedAtUnixMs, isFirst, run }: SlotProps
   return (
     <li>
       {value?.picture === undefined ? (
-        <div class="state-picture" />
+        // Without the key, this would take the place of the buttons' element, and they would lose the focus.
+        <div key="empty" class="state-picture" />
       ) : (
         <img class="state-picture" src={PNG_PREFIX + value.picture} alt="" />
       )}

@@ -6,6 +6,7 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { copyText } from '../../shared/copy-text.ts'
 import { isLoopback } from '../data/link-base.ts'
 import { notify, pageHistory, store } from '../data/store.ts'
+import { topDialog } from '../input/back.ts'
 import { Icon, QrCode } from './art.tsx'
 import { Button, Form, type Parent } from './controls.tsx'
 
@@ -21,6 +22,10 @@ interface DialogProps extends Parent {
 /** In a pane, the browser would choose Back. */
 const FIRST_CONTROLS = ['[data-first]', '.pane-head ~ button, .pane-head ~ * button']
 
+function firstControl(dialog: HTMLDialogElement): HTMLElement | undefined {
+  return FIRST_CONTROLS.flatMap((selector) => dialog.querySelector<HTMLElement>(selector) ?? [])[0]
+}
+
 export function Dialog({ title, look, onClose, onResume = onClose, children }: DialogProps): VNode {
   const ref = useRef<HTMLDialogElement>(null)
   const noticeRef = useRef<HTMLParagraphElement>(null)
@@ -28,11 +33,22 @@ export function Dialog({ title, look, onClose, onResume = onClose, children }: D
   const [earlierNotice] = useState(store.notice)
   useLayoutEffect(() => {
     const dialog = ref.current
+    if (dialog === null) return undefined
     pageHistory.catchBack()
-    dialog?.showModal()
-    const [first] = FIRST_CONTROLS.flatMap((selector) => dialog?.querySelector<HTMLElement>(selector) ?? [])
-    first?.focus()
-    return () => dialog?.close()
+    dialog.showModal()
+    firstControl(dialog)?.focus()
+    // A pane is a list of controls. Other dialogs begin with a text that has to be read first.
+    if (look !== 'pane') dialog.scrollTop = 0
+    // An update may remove the control that has the focus, and a remote would then have nowhere to start.
+    const observer = new MutationObserver(() => {
+      if (topDialog() === dialog && document.activeElement === document.body)
+        (firstControl(dialog) ?? dialog.querySelector('button'))?.focus({ preventScroll: true })
+    })
+    observer.observe(dialog, { childList: true, subtree: true })
+    return () => {
+      observer.disconnect()
+      dialog.close()
+    }
   }, [])
   const notice = store.notice === earlierNotice ? '' : store.notice
   // A dialog that fills a small screen would hide it below its edge.
@@ -155,21 +171,31 @@ export function LinkDialog({
   const copy = async (): Promise<void> =>
     notify((await copyText(link)) ? 'Copied.' : 'The browser refused to copy. Select the link instead.')
   return (
-    <Dialog {...dialog}>
-      <p>{children}</p>
-      <QrCode link={link} />
-      <input type="text" readOnly aria-label="Link" value={link} onFocus={(event) => event.currentTarget.select()} />
-      {isLoopback(link) && (
-        <p class="callout">
-          This address works only on this machine. For others, start Nestri with --lan or --internet.
-        </p>
-      )}
-      <div class="actions">
-        <Button first kind="primary" onClick={() => void copy()}>
-          Copy link
-        </Button>
-        <Button onClick={dialog.onClose}>Done</Button>
-        {actions}
+    <Dialog {...dialog} look="wide">
+      <div class="phones">
+        <div class="stack">
+          <p>{children}</p>
+          <input
+            type="text"
+            readOnly
+            aria-label="Link"
+            value={link}
+            onFocus={(event) => event.currentTarget.select()}
+          />
+          {isLoopback(link) && (
+            <p class="callout">
+              This address works only on this machine. For others, start Nestri with --lan or --internet.
+            </p>
+          )}
+          <div class="actions">
+            <Button first kind="primary" onClick={() => void copy()}>
+              Copy link
+            </Button>
+            <Button onClick={dialog.onClose}>Done</Button>
+            {actions}
+          </div>
+        </div>
+        <QrCode link={link} />
       </div>
     </Dialog>
   )

@@ -59,8 +59,8 @@ export function Hero({
 }
 
 function savesText(game: GameView): string | undefined {
-  const { session, recent = [] } = store.state ?? {}
-  const hasStopped = session?.game !== game.id && recent.includes(game.id)
+  const { session, recent = [], savesChanged = [] } = store.state ?? {}
+  const hasStopped = session?.game !== game.id && recent.includes(game.id) && !savesChanged.includes(game.id)
   return hasStopped && continues(game) ? 'Continues where you stopped' : HOMES[game.home]
 }
 
