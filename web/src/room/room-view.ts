@@ -24,13 +24,13 @@ import { Toast } from './ui/toast.ts'
 import { TopBar, type TopBarState } from './ui/top-bar.ts'
 import type { OpenMenu, Question, Visit } from './visit.ts'
 
-/** Long enough to read while the game begins. */
-const RESUME_NOTE_MS = 15_000
+/** Long enough to read beside the game. */
+const LONG_NOTE_MS = 15_000
 /** A player in the middle of a game does not look at once. */
 const HOME_NOTE_MS = 60_000
 const HOME_LOW =
   'The disk for saved games is almost full, so saving may fail. Tell the host. The game ends if the disk fills further.'
-const WAITS = "You wait for a free player: others' gamepads are all players of this game."
+const DECLINED = 'The answer to your request was: not now.'
 /** The room may be live, but not on this page. */
 const WITHOUT_STREAM: readonly ScreenKind[] = ['joining', 'waiting', 'no-path', 'undecodable', 'unsupported']
 const SHOWN_MESSAGES = '.ask:not([hidden]), .notes > :not(:empty)'
@@ -55,13 +55,15 @@ export class RoomView {
   readonly notice: Toast = new Toast()
   readonly overlay: StatsOverlay = new StatsOverlay()
   question: Question | undefined
+  /** A request to play along, which a lasting `question` must not hide. */
+  request: Question | undefined
   /** Shown once, when the player first sees the game. */
   resume: GameResume | undefined
   readonly #options: RoomViewOptions
   readonly #screen: ScreenView
   readonly #top: TopBar
   readonly #keys = new KeyHint()
-  readonly #waits: HTMLElement = el('p', { class: 'note', attributes: { role: 'status' } })
+  readonly #obstacle: HTMLElement = el('p', { class: 'note', attributes: { role: 'status' } })
   /** Outside full screen, the browser keeps Esc and frees the mouse. */
   readonly #escape: HTMLElement = button('Send Esc', () => this.#options.control.sendEscape(), {
     class: 'button small',
@@ -72,8 +74,8 @@ export class RoomView {
   readonly #homeNote = new Toast()
   readonly #bar: HTMLElement = el('footer', { class: 'bar' })
   readonly #asked: HTMLElement = el('div', { class: 'asks' })
-  readonly #showQuestion = renderer<[Question | undefined, string]>(this.#asked, ([question, hint]) =>
-    question ? [this.#drawQuestion(question, hint)] : [],
+  readonly #showQuestions = renderer<[Question[], string]>(this.#asked, ([questions, hint]) =>
+    questions.map((question, at) => this.#drawQuestion(question, at, hint)),
   )
   #announced = playersText([0])
   #shownResume = ''
@@ -81,7 +83,8 @@ export class RoomView {
 
   constructor(root: HTMLElement, options: RoomViewOptions) {
     this.#options = options
-    const { visit, onAction, onMenu } = options
+    const { visit, seats, onAction, onMenu } = options
+    seats.onDeclined = () => this.#playerNote.show(DECLINED, LONG_NOTE_MS)
     this.#screen = new ScreenView(onAction)
     this.#screen.leaveLabel = visit && (visit.isTester === true ? 'End the game' : 'Library')
     this.#top = new TopBar(visit, onMenu)
@@ -140,7 +143,8 @@ export class RoomView {
     this.#showPlayers({ ...state, live: state.live && !WITHOUT_STREAM.includes(screen.kind) })
     this.#keys.show(this.controls, isPlaying && released === undefined && visit?.mode !== 'screen')
     if (isPlaying && visit?.isTester !== true) this.#showResume()
-    this.#showQuestion([this.question, this.#answerHint()])
+    this.#showQuestions([this.#questions(), this.#answerHint()])
+    setText(this.#obstacle, screen.cover === 'none' ? this.#options.seats.obstacle : '')
     this.#released.hidden = released === undefined
     this.#escape.hidden = released !== 'free' || control.mouseMode !== 'captured'
     this.#top.large.hidden = screen.cover !== 'none' || frame.page.querySelector(SHOWN_MESSAGES) !== null
@@ -171,10 +175,9 @@ export class RoomView {
     const { seats, control, visit } = this.#options
     const { roster, offer } = seats
     const hasSeat = offer.mine !== undefined
-    seats.show()
+    seats.bar.show(offer, visit?.isOwner === true)
     this.#top.show({ ...state, hasSeat, roster, mode: visit?.mode })
     this.#bar.hidden = visit?.mode === 'gamepad' || (hasSeat && control.isTouchDevice)
-    setText(this.#waits, roster.waits ? WAITS : '')
     const text = playersText(roster.own)
     if (!state.plays || roster.own.length === 0 || text === this.#announced || visit?.mode === 'gamepad') return
     this.#announced = text
@@ -184,25 +187,31 @@ export class RoomView {
   #showResume(): void {
     if (this.resume === undefined || JSON.stringify(this.resume) === this.#shownResume) return
     this.#shownResume = JSON.stringify(this.resume)
-    this.#resumeNote.show(resumeText(this.resume), RESUME_NOTE_MS)
+    this.#resumeNote.show(resumeText(this.resume), LONG_NOTE_MS)
+  }
+
+  #questions(): Question[] {
+    return [this.question, this.request, ...this.#options.seats.questions].filter((one) => one !== undefined)
   }
 
   #answerHint(): string {
     const { isTouchDevice, mouseMode, gamepads } = this.#options.control
     if (isTouchDevice) return ''
+    if (isTv()) return "The remote's Back opens the menu, where you can answer."
     const byKey = mouseMode === 'captured' ? 'F10 opens the menu, where you can answer. ' : ''
     return byKey + (gamepads.hasPhysical ? 'On a gamepad, press both shoulders, Back and Start.' : '')
   }
 
-  #drawQuestion({ title, text, answers }: Question, hint: string): HTMLElement {
+  #drawQuestion({ title, text, answers }: Question, at: number, hint: string): HTMLElement {
+    const details = (answers.length === 0 ? text : `${text} ${hint}`).trim()
     return el(
       'aside',
       { class: 'ask question', attributes: { 'aria-label': 'Request' } },
       el('strong', { text: title, attributes: { role: 'alert' } }),
-      el('p', { text: answers.length === 0 ? text : `${text} ${hint}` }),
+      ...(details === '' ? [] : [el('p', { text: details })]),
       ...answers.map(({ label }, i) =>
         // A later question with the same words keeps these buttons.
-        button(label, () => this.question?.answers[i]?.onChoose(), {
+        button(label, () => this.#questions()[at]?.answers[i]?.onChoose(), {
           class: i === 0 ? 'button small primary' : 'button small',
         }),
       ),
@@ -217,7 +226,6 @@ export class RoomView {
       'div',
       { class: 'messages' },
       this.#asked,
-      seats.bar.requests,
       settings.clipboard.question,
       control.gamepads.touch.editor,
       this.#released,
@@ -228,7 +236,7 @@ export class RoomView {
         this.notice.element,
         this.#homeNote.element,
         this.#resumeNote.element,
-        this.#waits,
+        this.#obstacle,
         this.#playerNote.element,
         this.toast.element,
         this.#keys.element,

@@ -6,6 +6,7 @@ import type { RelayToViewer, Role, StreamStats, ViewerMessage } from '@nestri/pr
 import { type Borrower, seatOffer, type SeatOffer, type SeatRequest, type SeatView } from '@nestri/viewer'
 import { type Roster, rosterOf } from './ui/players.ts'
 import { SeatBar } from './ui/seat-bar.ts'
+import type { Question } from './visit.ts'
 
 export interface SeatKeeperOptions {
   send: (message: ViewerMessage) => void
@@ -20,16 +21,22 @@ export class SeatKeeper {
   stats: StreamStats | null = null
   /** Players without a seat, the next first. */
   waiting: readonly { viewer: string; name: string }[] = []
+  /** The holder of a seat has declined this page's request. */
+  onDeclined: (() => void) | undefined
   readonly #options: SeatKeeperOptions
   #view: SeatView = { viewer: undefined, role: undefined, seats: [], asks: [] }
   /** Seats are known only since the last welcome; until then the old ones may be wrong. */
   #isKnown = false
+  #pausedBy: string | undefined
+  #canDecline = false
+  /** Requests that are only hidden, because a relay of 0.4.0 cannot decline them. */
+  #declined: readonly string[] = []
 
   constructor(options: SeatKeeperOptions) {
     this.#options = options
     const { onAsk, signal } = options
     document.addEventListener('visibilitychange', () => this.#reportAway(), { signal })
-    this.bar = new SeatBar({ onAsk, onGrant: (request, lent) => this.grant(request, lent) })
+    this.bar = new SeatBar(onAsk)
   }
 
   get viewer(): string | undefined {
@@ -48,6 +55,33 @@ export class SeatKeeper {
     return rosterOf(this.viewer, this.#view.seats, this.stats)
   }
 
+  /** The requests for our seat. */
+  get questions(): Question[] {
+    return this.offer.requests
+      .filter(({ viewer }) => !this.#declined.includes(viewer))
+      .map((request) => ({
+        title: `${request.name} wants to play`,
+        text: '',
+        answers: [
+          { label: 'Hand over', onChoose: () => this.grant(request, false) },
+          ...(request.canLend ? [{ label: 'Hand over with the keys', onChoose: () => this.grant(request, true) }] : []),
+          { label: 'Not now', onChoose: () => this.#decline(request) },
+        ],
+      }))
+  }
+
+  /** Why this page cannot play at the moment, as a sentence. Otherwise it is empty. */
+  get obstacle(): string {
+    const { viewer, roster, offer } = this
+    const pauser = roster.rows.find((row) => row.viewer === this.#pausedBy && row.viewer !== viewer)
+    if (pauser !== undefined) return `${pauser.name} has paused the game.`
+    if (roster.waits) return "You wait for a free player: others' gamepads are all players of this game."
+    if (offer.asked) return 'You have asked to play, and wait for the answer.'
+    const place = this.waiting.findIndex((one) => one.viewer === viewer) + 1
+    if (place === 0) return ''
+    return `All players are taken, so you wait for a turn. You are ${place === 1 ? 'next' : `number ${place}`}.`
+  }
+
   get isKnown(): boolean {
     return this.#isKnown
   }
@@ -61,7 +95,12 @@ export class SeatKeeper {
     this.#view = { ...this.#view, viewer, role }
   }
 
-  update({ seats, asks, waiting = [] }: Extract<RelayToViewer, { type: 'seats' }>): void {
+  update(message: Extract<RelayToViewer, { type: 'seats' }>): void {
+    const { seats, asks, waiting = [], declined, pausedBy, canDecline = false } = message
+    this.#pausedBy = pausedBy
+    this.#canDecline = canDecline
+    this.#declined = this.#declined.filter((viewer) => asks.some((ask) => ask.viewer === viewer))
+    if (declined !== undefined && declined === this.viewer) this.onDeclined?.()
     this.#view = { ...this.#view, seats, asks }
     this.waiting = waiting.map(({ viewer, name }) => ({ viewer, name: name ?? viewerName(viewer) }))
     this.#isKnown = true
@@ -96,8 +135,9 @@ export class SeatKeeper {
     this.#options.send({ type: 'seat-swap', seat, player })
   }
 
-  show(): void {
-    this.bar.show(this.offer)
+  #decline({ seat, viewer }: SeatRequest): void {
+    if (this.#canDecline) this.#options.send({ type: 'seat-decline', seat, to: viewer })
+    else this.#declined = [...this.#declined, viewer]
   }
 
   /** Lets the game pause at once when a phone is locked. The relay would notice a frozen page only after 15 s. */

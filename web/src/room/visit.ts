@@ -15,6 +15,8 @@ export interface Visit {
   description?: string | undefined
   /** A tester has no library and keeps no saves, and `onLeave` ends their game. */
   isTester?: boolean
+  /** If no seat is free, the relay gives a session's owner the first one without asking its holder. */
+  isOwner?: boolean
   /** Closes the page. */
   signal: AbortSignal
   /** The first frame is shown or, in the mode `gamepad`, input can be sent. */

@@ -3,7 +3,7 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { Refusal } from '@nestri/protocol'
-import type { Command, CommandBody, CommandResult, GameDetails, Greeting } from '@nestri/protocol/library'
+import type { Command, CommandBody, CommandResult, GameDetails, Greeting, LibraryState } from '@nestri/protocol/library'
 import { noteCommand } from '../../shared/single-press.ts'
 import { sentence } from '../../shared/text.ts'
 import { notify, query, store, update } from './store.ts'
@@ -64,6 +64,7 @@ export function isPassing(error: unknown): boolean {
 
 let source: EventSource | undefined
 let isPolling = false
+let wasLost = false
 let retry: ReturnType<typeof setTimeout> | undefined
 let away: ReturnType<typeof setTimeout> | undefined
 
@@ -73,7 +74,8 @@ export async function connect(): Promise<void> {
   const greeting = await call<Greeting>('me').catch(onLost)
   if (greeting === undefined) return
   if (greeting.isLocked || store.state?.me.handle !== greeting.people[0]?.handle)
-    for (const name of ['state', 'games', 'host', 'people', 'found', 'sandboxes'] as const) delete store[name]
+    for (const name of ['state', 'games', 'host', 'people', 'found', 'sandboxes', 'interrupted'] as const)
+      delete store[name]
   if (greeting.people.length > 0 && !greeting.isLocked) listen()
   else onAnswer()
   update({ greeting })
@@ -84,8 +86,9 @@ function listen(): void {
   const search = [...(isPolling ? ['poll=1'] : []), ...(query('host') === null ? [] : ['host=1'])].join('&')
   source = new EventSource(`portal/events${search && `?${search}`}`)
   retry = isPolling ? setTimeout(onLost, SILENCE_MS) : setTimeout(startPolling, FIRST_EVENT_MS)
-  for (const name of ['games', 'state', 'host', 'people', 'found', 'sandboxes'])
+  for (const name of ['games', 'host', 'people', 'found', 'sandboxes'])
     source.addEventListener(name, ({ data }) => update({ [name]: JSON.parse(String(data)) as unknown }))
+  source.addEventListener('state', ({ data }) => onState(JSON.parse(String(data)) as LibraryState))
   source.addEventListener('clock', ({ data }) => {
     store.skewMs = Number(data) - Date.now()
     onAnswer()
@@ -96,6 +99,14 @@ function listen(): void {
     // The browser reports the end of each poll as an error, and sends the next one by itself.
     if (!isPolling || source?.readyState !== EventSource.CONNECTING) onLost()
   }
+}
+
+/** On one machine, a restart forgets the sessions and why they have ended, so only the page can tell. */
+function onState(state: LibraryState): void {
+  const lostTitle = wasLost ? store.state?.session?.title : undefined
+  const interrupted = (state.session ?? state.ended) === undefined ? (lostTitle ?? store.interrupted) : undefined
+  update({ state, interrupted, followsOutage: wasLost })
+  wasLost = false
 }
 
 function startPolling(): void {
@@ -129,6 +140,7 @@ function onAnswer(): void {
 }
 
 function onLost(): undefined {
+  wasLost = true
   disconnect()
   away ??= setTimeout(() => update({ isAway: true }), QUIET_MS)
   retry = setTimeout(() => void connect(), RETRY_MS * (1 + Math.random()))

@@ -10,6 +10,10 @@ export interface Store extends Partial<Omit<PortalEvents, 'clock' | 'signed-out'
   greeting?: Greeting
   /** Whether the portal has not answered for a while. */
   isAway: boolean
+  /** Whether `state` is the first one after the connection was lost. */
+  followsOutage?: boolean
+  /** The title of the person's game, if its session was gone after an outage and the portal knows no reason. */
+  interrupted?: string | undefined
   /** The portal's clock minus ours. */
   skewMs: number
   /** A refusal or confirmation, for a few seconds. */

@@ -13,7 +13,7 @@ import type { IconName } from '../../shared/icons.ts'
 import { useBack } from '../input/back.ts'
 import { MENU_EVENT } from '../input/navigation.ts'
 import { Icon } from '../parts/art.tsx'
-import { Button } from '../parts/controls.tsx'
+import { Answers } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { ControlsPane } from './controls-pane.tsx'
 import { PlayersPane, type PeopleExtras } from './players-pane.tsx'
@@ -101,7 +101,7 @@ export function GameMenu({ title, page, menu, extras }: GameMenuProps): VNode {
       {menu.at === 'first' && (
         <Dialog look="rail" title={title} onClose={menu.close}>
           {extras.subtitle !== undefined && <bdi class="subtitle">{extras.subtitle}</bdi>}
-          {[...(extras.questions ?? []), ...seatQuestions(page)].map((question) => (
+          {[...(extras.questions ?? []), ...(page?.seats.questions ?? [])].map((question) => (
             <Asked key={question.title} question={question} />
           ))}
           <nav class="entries" aria-label="Menu">
@@ -148,29 +148,15 @@ function Entry(props: { title: string; icon: IconName; first?: boolean; onClick:
   )
 }
 
-function Asked({ question: { title, text, answers } }: { question: Question }): VNode {
+function Asked({ question }: { question: Question }): VNode {
   return (
     <div class="callout stack">
       <p>
-        <strong>{title}.</strong> {text}
+        <strong>{question.title}.</strong> {question.text}
       </p>
-      {answers.map(({ label, onChoose }, at) => (
-        <Button key={label} {...(at === 0 && { kind: 'primary' })} onClick={onChoose}>
-          {label}
-        </Button>
-      ))}
+      <Answers question={question} />
     </div>
   )
-}
-
-function seatQuestions(page: RoomPage | undefined): Question[] {
-  return (page?.seats.offer.requests ?? []).map((request) => {
-    const answer = (label: string, lent: boolean): Question['answers'] => [
-      { label, onChoose: () => page?.seats.grant(request, lent) },
-    ]
-    const answers = [...answer('Hand over', false), ...(request.canLend ? answer('Hand over with the keys', true) : [])]
-    return { title: `${request.name} wants to play`, text: '', answers }
-  })
 }
 
 function playsAlone({ seats }: RoomPage): boolean {

@@ -5,12 +5,11 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { RoomPage } from '../../room/room-page.ts'
 import { colourOf, numbersText, type RosterRow } from '../../room/ui/players.ts'
+import { askLabel } from '../../room/ui/seat-bar.ts'
 import { Button } from '../parts/controls.tsx'
 import { Row } from '../parts/page.tsx'
 
 export interface PeopleExtras {
-  /** If no seat is free, the relay gives a session's owner the first one without asking its holder. */
-  isOwner?: boolean
   /** Further buttons for a viewer in the list. */
   actionsFor?: (viewer: string) => ComponentChildren
   /** Other people, and invitations. `listed` are the viewers whom the pane shows itself. */
@@ -32,7 +31,6 @@ export function PlayersPane({ page, extras, onDone }: PlayersProps): VNode {
     reports.watch(seats.role === 'player')
     return () => reports.watch(false)
   }, [page, seats.role])
-  const askText = extras.isOwner === true ? 'Take the gamepad back' : 'Ask to play'
   const thenResume = (act: () => void) => (): void => {
     act()
     onDone()
@@ -62,7 +60,7 @@ export function PlayersPane({ page, extras, onDone }: PlayersProps): VNode {
       </ul>
       {extras.people?.([...roster.rows, ...waiting].map(({ viewer }) => viewer))}
       {ask !== undefined && (
-        <Button onClick={thenResume(() => page.start(ask.seat))}>{ask.free ? 'Take the seat' : askText}</Button>
+        <Button onClick={thenResume(() => page.start(ask.seat))}>{askLabel(ask, visit?.isOwner)}</Button>
       )}
       {mine !== undefined && visit?.mode === undefined && !visit?.isTester && (
         <Button onClick={thenResume(() => seats.release(mine))}>Just watch</Button>

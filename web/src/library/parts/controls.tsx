@@ -3,6 +3,7 @@
 
 import type { ComponentChildren, VNode } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { Question } from '../../room/visit.ts'
 import { go } from '../data/store.ts'
 import { numberProblem, type NumberRules, textProblem, wholeNumber } from './field-problems.ts'
 
@@ -33,6 +34,18 @@ export function Button({ onClick, kind, label, first, children }: ButtonProps): 
     >
       {children}
     </button>
+  )
+}
+
+export function Answers({ question }: { question: Question }): VNode {
+  return (
+    <>
+      {question.answers.map(({ label, onChoose }, at) => (
+        <Button key={label} {...(at === 0 && { kind: 'primary' })} onClick={onChoose}>
+          {label}
+        </Button>
+      ))}
+    </>
   )
 }
 

@@ -4,9 +4,10 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import { findGame } from '../data/play.ts'
+import { openRequests } from '../data/requests.ts'
 import { pageHistory, query, store } from '../data/store.ts'
 import { Avatar, Backdrop, Brand, type Pictured } from './art.tsx'
-import { Link, type Parent } from './controls.tsx'
+import { Answers, Link, type Parent } from './controls.tsx'
 
 /** By title: the id of the control that had the focus last. */
 const focused = new Map<string, string>()
@@ -73,6 +74,7 @@ export function Page({ children, ...frame }: PageProps): VNode {
         </Link>
       </header>
       <main tabIndex={-1}>
+        <Request />
         {closed && (
           <p class="callout closed" role="alert">
             <strong>The library is closed.</strong> <bdi>{closed.message}</bdi>
@@ -104,9 +106,30 @@ export function Gate({ children, ...frame }: PageProps): VNode {
           <Brand />
           <h1>{frame.title}</h1>
           {children}
+          <Request />
         </div>
       </main>
     </Frame>
+  )
+}
+
+/** The oldest request to play along. It stays in sight while the page scrolls. */
+function Request(): VNode | null {
+  const [request, ...others] = openRequests()
+  if (request === undefined) return null
+  return (
+    <div key={request.title} class="callout heading request" role="alert">
+      <span>
+        <strong>
+          <bdi>{request.title}</bdi>.
+        </strong>{' '}
+        {request.text}
+        {others.length > 0 && ` ${others.length} more ${others.length === 1 ? 'asks' : 'ask'} too.`}
+      </span>
+      <div class="actions">
+        <Answers question={request} />
+      </div>
+    </div>
   )
 }
 

@@ -7,6 +7,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { askToPlay, findGame } from '../data/play.ts'
 import { act } from '../data/portal.ts'
+import { store, update } from '../data/store.ts'
 import { isNavigatingByArrows } from '../input/navigation.ts'
 import { Avatar } from '../parts/art.tsx'
 import { Button, Link } from '../parts/controls.tsx'
@@ -79,13 +80,25 @@ function leadOf(game: GameView, recent: readonly GameView[], pointedAt: GameView
 }
 
 function Ended({ ended, isClosed }: { ended: LibraryState['ended']; isClosed: boolean }): VNode | null {
+  const { interrupted } = store
+  if (interrupted !== undefined)
+    return (
+      <Notice
+        text={`${interrupted} ended while the library was offline. The host may have restarted it.`}
+        onOk={() => update({ interrupted: undefined })}
+      />
+    )
   if (ended === undefined || ended.reason === 'quit') return null
   // The page's banner already says it.
   if (isClosed && ended.reason === 'host') return null
+  return <Notice text={endText(ended)} onOk={() => act('dismiss', {})} />
+}
+
+function Notice({ text, onOk }: { text: string; onOk: () => void }): VNode {
   return (
     <div class="callout heading ended" role="alert">
-      <span>{endText(ended)}</span>
-      <Button onClick={() => act('dismiss', {})}>OK</Button>
+      <span>{text}</span>
+      <Button onClick={onOk}>OK</Button>
     </div>
   )
 }
@@ -117,11 +130,11 @@ function Friend({ friend }: { friend: FriendView }): VNode {
       title={name}
       text={[
         findGame(game)?.title ?? 'Private session',
-        isExcluded && 'you join the next game',
+        isExcluded && request !== 'declined' && (request ? 'you wait for an answer' : 'you join the next game'),
         request === 'declined' && 'said not now',
       ]}
     >
-      {isExcluded && (
+      {isExcluded && request !== 'declined' && (
         <Link class="button" href={`?watch=${handle}`}>
           Wait
         </Link>

@@ -31,7 +31,6 @@ import { ownerExtras, RestartButton, restartQuestion } from './owner-menu.tsx'
 import { PhonesDialog } from './phones-dialog.tsx'
 import { Starting } from './starting.tsx'
 import { Stream } from './stream.tsx'
-import { requestOf } from './visitor-rows.tsx'
 
 /** How long the state may lag behind the answer to `play`. */
 const PENDING_MS = 3_000
@@ -101,6 +100,7 @@ function Running({ session }: { session: SessionView }): VNode {
     <>
       {(hasAnswer || isJoinable(session)) && (
         <Stream
+          isOwner
           getPass={async () => await send('pass', await deviceTraits())}
           mode={isScreen.current ? 'screen' : undefined}
           questions={questionsOf(session, isRefused, nowMs)}
@@ -175,12 +175,11 @@ function Undecodable({ session }: { session: SessionView }): VNode {
 }
 
 function questionsOf(session: SessionView, isRefused: boolean, nowMs: number): Question[] {
-  const { visitors, ending } = session
+  const { ending } = session
   const isEnding = ending?.reason === 'untouched' || ending?.closedMessage !== undefined
   return [
     ...(isEnding ? [{ ...endingText(ending, nowMs), answers: [] }] : []),
     ...(isRefused ? [restartQuestion(session)] : []),
-    ...visitors.filter(({ asks }) => asks).map(requestOf),
   ]
 }
 

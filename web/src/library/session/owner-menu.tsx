@@ -28,7 +28,6 @@ interface OwnerMenu {
 
 export function ownerExtras({ session, offersRestart, onPhones }: OwnerMenu): MenuExtras {
   return {
-    isOwner: true,
     actionsFor: (viewer) => <RemoveButton visitor={session.visitors.find(({ id }) => id === viewer)} />,
     people: (listed) => <People session={session} listed={listed} onPhones={onPhones} />,
     quality: (

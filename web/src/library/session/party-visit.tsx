@@ -22,24 +22,26 @@ export function PartyVisit({ link }: { link: string }): VNode {
     const [earlierLink, earlier] = remembered(GUEST_KEY)?.split(' ') ?? []
     return earlierLink === link ? earlier : undefined
   })
-  const [wasGuest, setWasGuest] = useState(false)
-  const change = (next: string | undefined): void => {
-    setWasGuest(next === undefined)
+  const [reason, setReason] = useState<string>()
+  const change = (next: string | undefined, why?: string): void => {
+    setReason(why)
     remember(GUEST_KEY, next === undefined ? '' : `${link} ${next}`)
     setSecret(next)
   }
-  if (secret === undefined) return <Door link={link} wasGuest={wasGuest} onAsked={change} />
-  return <Guest key={secret} secret={secret} onOver={() => change(undefined)} />
+  if (secret === undefined) return <Door link={link} reason={reason} onAsked={change} />
+  return (
+    <Guest key={secret} secret={secret} onOver={(why = 'You are not in the party now.') => change(undefined, why)} />
+  )
 }
 
 interface DoorProps {
   link: string
-  /** They were refused or removed, have left, or the session has ended. */
-  wasGuest: boolean
+  /** Why somebody who was a guest, or had asked, is here again. */
+  reason: string | undefined
   onAsked: (secret: string) => void
 }
 
-function Door({ link, wasGuest, onAsked }: DoorProps): VNode {
+function Door({ link, reason, onAsked }: DoorProps): VNode {
   const { value, isOver } = usePolled(async () => await send('read-party', { secret: link }), link)
   const [name, setName] = useState(remembered(NAME_KEY) ?? '')
   const ask = (): void => {
@@ -56,12 +58,13 @@ function Door({ link, wasGuest, onAsked }: DoorProps): VNode {
   if (value.owner === undefined)
     return (
       <Gate title="Nobody plays right now">
+        {reason && <p role="status">{reason}</p>}
         <p role="status">Keep this page open, or come back later. You can join as soon as your friend plays.</p>
       </Gate>
     )
   return (
     <Gate title={`Play with ${value.owner}`}>
-      {wasGuest && <p role="status">You are not in the party now. You can ask again.</p>}
+      {reason && <p role="status">{reason} You can ask again.</p>}
       <Form onSubmit={ask}>
         <Field required label="Your name" maxLength={MAX_GUEST_NAME_CHARS} value={name} onChange={setName} />
         <Button kind="primary">Ask to join</Button>
@@ -70,15 +73,18 @@ function Door({ link, wasGuest, onAsked }: DoorProps): VNode {
   )
 }
 
-function Guest({ secret, onOver }: { secret: string; onOver: () => void }): VNode {
-  const { view, isOver, refresh } = useGuestView(secret)
-  useEffect(() => (isOver ? onOver() : undefined), [isOver])
+function Guest({ secret, onOver }: { secret: string; onOver: (reason?: string) => void }): VNode {
+  const { view, isOver, reason, refresh } = useGuestView(secret)
+  useEffect(() => (isOver ? onOver(reason) : undefined), [isOver])
   const getPass = async (): Promise<Pass> => {
     // The last pass may have ended because the game has changed.
     await refresh()
     return await send('guest-pass', { secret, ...(await deviceTraits()) })
   }
-  const leave = (): void => void send('leave-party', { secret }).then(onOver, onOver)
+  const leave = (): void =>
+    void send('leave-party', { secret })
+      .catch(() => undefined)
+      .then(() => onOver())
   if (view === undefined) return <Gate title="One moment" />
   if (view.isWaiting) return <NextGame title={view.title} outside={view.outside} onLeave={leave} />
   return (

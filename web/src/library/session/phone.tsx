@@ -32,7 +32,7 @@ export function ScannedCode({ code }: { code: string }): VNode {
 }
 
 export function PhoneVisit({ secret }: { secret: string }): VNode {
-  const { view, isOver, refresh } = useGuestView(secret)
+  const { view, isOver, reason = 'The session has ended, or goes on without it.', refresh } = useGuestView(secret)
   const getPass = async (): Promise<Pass> => {
     // The last pass may have ended because the game has changed.
     await refresh()
@@ -43,7 +43,7 @@ export function PhoneVisit({ secret }: { secret: string }): VNode {
     return (
       <Refused
         title="This phone is no longer a gamepad"
-        problem="The session has ended, or goes on without it. To join again, scan the code on the screen."
+        problem={`${reason} To join again, scan the code on the screen.`}
       />
     )
   if (view === undefined) return <Gate title="One moment" />

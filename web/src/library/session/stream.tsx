@@ -8,6 +8,7 @@ import { NO_ROOM, publishDiagnostics } from '../../room/diagnostics.ts'
 import { RoomPage } from '../../room/room-page.ts'
 import type { Question, Visit } from '../../room/visit.ts'
 import { chosenLayout } from '../data/device.ts'
+import { openRequests } from '../data/requests.ts'
 import { go, store } from '../data/store.ts'
 import { GameMenu, type MenuExtras, useMenu } from '../menu/game-menu.tsx'
 import { useAnswer } from '../parts/hooks.ts'
@@ -17,8 +18,9 @@ import { Refused } from '../screens/sign-in.tsx'
 
 const REJOIN_MS = 500
 
-interface StreamProps extends Pick<Visit, 'mode' | 'isTester' | 'onVideo' | 'onUndecodable' | 'onInput' | 'onSample'> {
-  /** The first one waits beside the game, and the menu has them all. */
+interface StreamProps
+  extends Pick<Visit, 'mode' | 'isTester' | 'isOwner' | 'onVideo' | 'onUndecodable' | 'onInput' | 'onSample'> {
+  /** The first one waits beside the game, with the first request to play along. The menu has them all. */
   questions: readonly Question[]
   /** `close` closes the menu. */
   extras: (close: () => void) => MenuExtras
@@ -34,6 +36,7 @@ interface StreamProps extends Pick<Visit, 'mode' | 'isTester' | 'onVideo' | 'onU
 
 export function Stream(props: StreamProps): VNode {
   const { getPass, questions, extras, mode, hasDialog = false, isCovered = false, onLeave, onMenu, ...handlers } = props
+  const requests = openRequests()
   const [attempt, setAttempt] = useState(0)
   const [page, setPage] = useState<RoomPage>()
   const { value, problem } = useAnswer(getPass, `${attempt} ${mode} ${chosenLayout()}`)
@@ -61,12 +64,19 @@ export function Stream(props: StreamProps): VNode {
     }
   }, [pass])
   useEffect(() => (menu.at === undefined ? undefined : onMenu?.()), [menu.at === undefined])
-  useEffect(() => page?.ask(menu.at === 'first' ? undefined : questions[0]))
+  useEffect(() => {
+    if (page !== undefined) page.view.request = menu.at === 'first' ? undefined : requests[0]
+    page?.ask(menu.at === 'first' ? undefined : questions[0])
+  })
   useEffect(() => {
     if (store.notice !== '' && !isCovered) page?.view.notice.show(store.notice)
   }, [store.notice, isCovered, page])
   const waiting = isCovered ? <div /> : <Refused title="You cannot join this session" problem={problem} />
-  const usual = { questions, quality: <QualityButton />, controls: mode === undefined && <KeyboardPicker /> }
+  const usual = {
+    questions: [...questions, ...requests],
+    quality: <QualityButton />,
+    controls: mode === undefined && <KeyboardPicker />,
+  }
   return (
     <>
       {pass === undefined ? waiting : <div key="room" ref={root} class="stream" inert={isCovered} />}

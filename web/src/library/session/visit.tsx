@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Somebody else's session, as a friend or by a guest link.
 
-import { closedText, endingText, timeWarning } from '@nestri/protocol/library'
+import { closedText, DEPARTURE_TEXTS, endingText, timeWarning } from '@nestri/protocol/library'
 import type { Ending, FriendView, GuestView, Pass } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
-import { useEffect } from 'preact/hooks'
+import { useEffect, useMemo, useRef } from 'preact/hooks'
 import { deviceTraits } from '../data/device.ts'
 import { findGame } from '../data/play.ts'
 import { send } from '../data/portal.ts'
@@ -24,8 +24,10 @@ export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNo
   useEffect(() => {
     if (notice !== undefined) notify(notice)
   }, [notice])
-  if (friend?.isExcluded) return <NextGame title="" outside="excluded" />
-  if (friend?.access === undefined) return <Over hasEnded={friend === undefined} notice={notice} />
+  const reason = useDeparture(friend)
+  if (friend?.access === undefined && friend?.request === 'asked') return <NextGame title="" outside="asking" />
+  if (friend?.isExcluded && friend.request === undefined) return <NextGame title="" outside="excluded" />
+  if (friend?.access === undefined) return <Over hasEnded={friend === undefined} notice={reason ?? notice} />
   if (friend.isWaiting) return <NextGame title={findGame(friend.game)?.title ?? 'The next game'} />
   return (
     <Visit
@@ -40,6 +42,18 @@ export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNo
   )
 }
 
+/** Why the person has no access to the friend's session any more, if that is known. */
+function useDeparture(friend: FriendView | undefined): string | undefined {
+  const visited = useRef<string>(undefined)
+  visited.current = friend?.sessionId ?? visited.current
+  const wasOffline = useMemo(() => store.followsOutage === true, [friend === undefined])
+  const { departure } = store.state ?? {}
+  if (friend?.request === 'declined') return DEPARTURE_TEXTS.declined
+  if (visited.current === undefined) return undefined
+  if (departure?.sessionId === visited.current) return DEPARTURE_TEXTS[departure.reason]
+  return friend === undefined && wasOffline ? DEPARTURE_TEXTS.offline : undefined
+}
+
 function Over({ hasEnded, notice }: { hasEnded: boolean; notice: string | undefined }): VNode {
   const { closed } = store.state ?? {}
   if (hasEnded && closed !== undefined) return <Closed message={closed.message} />
@@ -49,14 +63,16 @@ function Over({ hasEnded, notice }: { hasEnded: boolean; notice: string | undefi
 }
 
 export function GuestVisit({ secret }: { secret: string }): VNode {
-  const { view, isOver } = useGuestView(secret)
+  const { view, isOver, reason, refresh } = useGuestView(secret)
+  const getPass = async (): Promise<Pass> => {
+    // The last pass may have ended with the link.
+    if (view !== undefined) await refresh()
+    return await send('guest-pass', { secret, tab: pageHistory.tabId(), ...(await deviceTraits()) })
+  }
   if (isOver && view?.ending?.closedMessage !== undefined) return <Closed message={view.ending.closedMessage} />
+  if (reason !== undefined) return <Refused title="This guest link has ended" problem={reason} />
   return (
-    <Visit
-      title={`You are ${view?.name ?? 'a guest'}`}
-      ending={isOver ? undefined : view?.ending}
-      getPass={async () => await send('guest-pass', { secret, tab: pageHistory.tabId(), ...(await deviceTraits()) })}
-    />
+    <Visit title={`You are ${view?.name ?? 'a guest'}`} ending={isOver ? undefined : view?.ending} getPass={getPass} />
   )
 }
 

@@ -3,12 +3,12 @@
 
 import type { VisitorView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
-import type { Question } from '../../room/visit.ts'
 import { nameOf } from '../data/group.ts'
 import { findGame } from '../data/play.ts'
 import { act } from '../data/portal.ts'
+import { requestOf } from '../data/requests.ts'
 import { store } from '../data/store.ts'
-import { Button } from '../parts/controls.tsx'
+import { Answers, Button } from '../parts/controls.tsx'
 import { Row } from '../parts/page.tsx'
 
 interface VisitorRowsProps {
@@ -23,17 +23,11 @@ export function VisitorRows({ visitors, excluded = [] }: VisitorRowsProps): VNod
         <Row
           key={visitor.id}
           title={nameOf(visitor)}
-          text={excluded.includes(visitor) ? ['Sits this game out, and joins the next'] : describe(visitor)}
+          text={
+            excluded.includes(visitor) && !visitor.asks ? ['Sits this game out, and joins the next'] : describe(visitor)
+          }
         >
-          {visitor.asks ? (
-            requestOf(visitor).answers.map(({ label, onChoose }, at) => (
-              <Button key={label} {...(at === 0 && { kind: 'primary' })} onClick={onChoose}>
-                {label}
-              </Button>
-            ))
-          ) : (
-            <RemoveButton visitor={visitor} />
-          )}
+          {visitor.asks ? <Answers question={requestOf(visitor)} /> : <RemoveButton visitor={visitor} />}
         </Row>
       ))}
     </ul>
@@ -47,19 +41,6 @@ export function RemoveButton({ visitor }: { visitor: VisitorView | undefined }):
       Remove
     </Button>
   )
-}
-
-/** A friend's or guest's request to play along. */
-export function requestOf(visitor: VisitorView): Question {
-  const { id } = visitor
-  return {
-    title: `${nameOf(visitor)} asks to play along`,
-    text: 'They would use your saved games and logins.',
-    answers: [
-      { label: 'Let them play', onChoose: () => act('answer', { id, yes: true }) },
-      { label: 'Not now', onChoose: () => act('answer', { id, yes: false }) },
-    ],
-  }
 }
 
 function describe(visitor: VisitorView): (string | false)[] {

@@ -1,78 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
-// The seat bar: shows who is playing, offers a seat to a page without one, and shows others' requests for ours.
+// The seat bar: shows who is playing, and offers a seat to a page without one.
 
-import type { SeatOffer, SeatRequest } from '@nestri/viewer'
+import type { SeatOffer } from '@nestri/viewer'
 import { button, el, setText } from '../../shared/dom.ts'
 
-export interface SeatBarHandlers {
-  onAsk(seat: number): void
-  onGrant(request: SeatRequest, withKeys: boolean): void
+/** What the button for a seat says. A session's owner needs nobody's consent. */
+export function askLabel({ free }: NonNullable<SeatOffer['ask']>, isOwner = false): string {
+  if (free) return 'Take the seat'
+  return isOwner ? 'Take the gamepad back' : 'Ask to play'
 }
 
-/** The line below the video, and the requests that stand above it. */
+/** The line below the video. */
 export class SeatBar {
   readonly element: HTMLElement
-  /** Requests for the holder; over the picture, so that they are seen while the bar is hidden. */
-  readonly requests: HTMLElement = el('div', { class: 'asks', attributes: { role: 'status', 'aria-live': 'polite' } })
-  readonly #handlers: SeatBarHandlers
+  readonly #onAsk: (seat: number) => void
   readonly #text: HTMLElement = el('span', { class: 'seat-text' })
   readonly #action: HTMLElement = el('span', { class: 'seat-action' })
-  readonly #dismissed = new Set<string>()
   #shown = ''
 
-  constructor(handlers: SeatBarHandlers) {
-    this.#handlers = handlers
+  constructor(onAsk: (seat: number) => void) {
+    this.#onAsk = onAsk
     this.element = el('div', { class: 'seat' }, el('span', { class: 'seat-dot' }), this.#text, this.#action)
   }
 
   /** Shows an offer. */
-  show(offer: SeatOffer): void {
+  show(offer: SeatOffer, isOwner: boolean): void {
     const key = JSON.stringify(offer)
     if (key === this.#shown) return
     this.#shown = key
     this.element.hidden = offer.text === ''
     this.element.dataset['mine'] = String(offer.mine !== undefined)
     setText(this.#text, offer.text)
-    this.#action.replaceChildren(...this.#actions(offer))
-    const asking = new Set(offer.requests.map(({ viewer }) => viewer))
-    for (const viewer of this.#dismissed) if (!asking.has(viewer)) this.#dismissed.delete(viewer)
-    this.#showRequests(offer.requests)
+    this.#action.replaceChildren(...this.#actions(offer, isOwner))
   }
 
-  #actions(offer: SeatOffer): HTMLElement[] {
-    const { ask } = offer
-    if (ask !== undefined) {
-      const text = ask.free ? 'Take the seat' : 'Ask to play'
-      return [button(text, () => this.#handlers.onAsk(ask.seat), { class: 'button small primary' })]
-    }
-    return offer.asked ? [el('span', { class: 'seat-note', text: 'Asked' })] : []
-  }
-
-  #showRequests(requests: readonly SeatRequest[]): void {
-    this.requests.replaceChildren(
-      ...requests
-        .filter(({ viewer }) => !this.#dismissed.has(viewer))
-        .map((request) =>
-          el(
-            'div',
-            { class: 'ask' },
-            el('span', { text: `${request.name} wants to play` }),
-            button('Hand over', () => this.#handlers.onGrant(request, false), { class: 'button small primary' }),
-            ...(request.canLend === true
-              ? [
-                  button('Hand over with the keys', () => this.#handlers.onGrant(request, true), {
-                    class: 'button small',
-                  }),
-                ]
-              : []),
-            button('Not now', () => this.#dismiss(request, requests), { class: 'button small' }),
-          ),
-        ),
-    )
-  }
-
-  #dismiss(request: SeatRequest, requests: readonly SeatRequest[]): void {
-    this.#dismissed.add(request.viewer)
-    this.#showRequests(requests)
+  #actions({ ask, asked }: SeatOffer, isOwner: boolean): HTMLElement[] {
+    if (ask !== undefined)
+      return [button(askLabel(ask, isOwner), () => this.#onAsk(ask.seat), { class: 'button small primary' })]
+    return asked ? [el('span', { class: 'seat-note', text: 'Asked' })] : []
   }
 }
