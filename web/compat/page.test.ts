@@ -15,6 +15,8 @@ const SCRIPTS = {
   'checked before use': `.getCoalescedEvents .firesTouchEvents .sourceCapabilities .isActive .moveBefore .vibrationActuator
     navigator.userActivation navigator.vibrate navigator.wakeLock navigator.keyboard .lock .unlock .getLayoutMap`,
   'the microphone, which says what it needs': 'AudioData AudioEncoder .configure .copyTo',
+  'media on the WebSocket, which says what it needs': `.decodeQueueSize AudioDecoder EncodedAudioChunk EncodedVideoChunk
+    MediaStreamTrackGenerator VideoDecoder VideoDecoder.isConfigSupported`,
   'dropping late sound, which is skipped': 'RTCRtpScriptTransform .getMetadata',
   'full screen and the captured mouse, which iPhones lack': `.requestFullscreen .requestPointerLock .movementX .movementY
     document.exitFullscreen document.exitPointerLock document.fullscreenElement document.fullscreenEnabled

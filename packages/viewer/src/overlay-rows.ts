@@ -96,14 +96,14 @@ export function overlayRows(sample: OverlayStats): OverlayRow[] {
           ),
         ]),
     bitrateRow(sample),
-    row('Round trip', ms(sample.rttMs), `To the server and back, over ${sample.protocol ?? 'an unknown protocol'}`),
-    row('Loss', percent(sample.lossPercent), 'Lost packets; most are sent again'),
-    row('Jitter buffer', ms(sample.jitterBufferMs), `Packets vary by ${ms(sample.jitterMs)}`),
+    ...pathRows(sample),
     row('Decode', ms(sample.decodeMs), 'Mean time per frame'),
     row('Glass to glass', latency(sample.glassToGlassMs), clockNote(sample), true),
     row('Input to photon', latency(sample.inputToPhotonMs), 'From your input to the first picture that shows it'),
     ...soundRows(sample),
-    row('Dropped', count(sample.framesDropped), 'Frames that arrived here but were not shown'),
+    ...(sample.protocol === 'websocket'
+      ? []
+      : [row('Dropped', count(sample.framesDropped), 'Frames that arrived here but were not shown')]),
     row('Key frames', count(sample.keyFrames), 'Whole pictures since the stream began; made only on request'),
   ]
 }
@@ -117,6 +117,22 @@ export function clockNote(sample: OverlayStats): string {
   if (clock.aheadMs === 0) return `Capture to screen; the clocks agree to ± ${ms(clock.uncertaintyMs)}`
   const side = clock.aheadMs < 0 ? 'behind' : 'ahead of'
   return `Capture to screen; this clock is ${ms(Math.abs(clock.aheadMs))} ${side} the server's, ± ${ms(clock.uncertaintyMs)}`
+}
+
+/** TCP hides loss, and frames from a WebSocket are decoded as they arrive. */
+function pathRows({ protocol, rttMs, lossPercent, jitterBufferMs, jitterMs }: OverlayStats): OverlayRow[] {
+  const roundTrip = row('Round trip', ms(rttMs), 'To the server and back')
+  if (protocol === 'websocket')
+    return [
+      row('Path', 'WebSocket', 'WebRTC does not connect from here. A lost packet delays the video', true),
+      roundTrip,
+    ]
+  return [
+    row('Path', protocol === undefined ? 'WebRTC' : `WebRTC over ${protocol.toUpperCase()}`, 'How the video arrives'),
+    roundTrip,
+    row('Loss', percent(lossPercent), 'Lost packets; most are sent again'),
+    row('Jitter buffer', ms(jitterBufferMs), `Packets vary by ${ms(jitterMs)}`),
+  ]
 }
 
 function renditionRows({ rendition = 'first' }: OverlayStats): OverlayRow[] {

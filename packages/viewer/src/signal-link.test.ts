@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { QUIET_MOVE_MS, type RelayToViewer, SIGNALING_VERSION } from '@nestri/protocol'
-import { SignalLink, type SignalSocket } from './signal-link.ts'
+import { SignalLink } from './signal-link.ts'
+import type { SignalSocket } from './signal-socket.ts'
 
 const WELCOME = {
   type: 'welcome',

@@ -2,7 +2,7 @@
 // The signalling socket of a viewer: dials, says hello, keeps the resume token, notices a dead line and dials again. What
 // to do when is decided by connection.ts; this file owns the timers, and the sockets that it is given.
 
-import { parseMessage, QuietMove, relayToViewer, SIGNALING_VERSION } from '@nestri/protocol'
+import { QuietMove, SIGNALING_VERSION } from '@nestri/protocol'
 import type { Link, Refusal, RelayToViewer, ViewerMessage } from '@nestri/protocol'
 import {
   type Connection,
@@ -12,6 +12,7 @@ import {
   nextConnection,
 } from './connection.ts'
 import { helloFields, type Person } from './person.ts'
+import { detach, parse, type SignalSocket, signalUrl } from './signal-socket.ts'
 import { UnansweredHellos } from './unanswered-hellos.ts'
 
 // Node and browsers both have these; the types of neither are loaded here.
@@ -21,15 +22,6 @@ declare const clearTimeout: (timer: object | undefined) => void
 declare const clearInterval: typeof clearTimeout
 declare const performance: { now: () => number }
 
-/** As much of a WebSocket as is used. */
-export interface SignalSocket {
-  readonly readyState: number
-  onopen: (() => void) | null
-  onmessage: ((event: { data: unknown }) => void) | null
-  onclose: (() => void) | null
-  send(text: string): void
-  close(code?: number): void
-}
 const OPEN = 1
 
 /** What differs between a page and a program. */
@@ -55,6 +47,8 @@ export interface SignalHandlers {
   person(): Person
   /** A message other than `pong`, valid by its schema. */
   onMessage(message: RelayToViewer): void
+  /** A message of socket-media.ts. The socket's `binaryType` must be `arraybuffer`. */
+  onBinary?(bytes: Uint8Array<ArrayBuffer>): void
   onConnection(connection: Connection): void
   /** A request of ours was refused; the connection stays. */
   onNotice(refusal: Refusal): void
@@ -110,6 +104,11 @@ export class SignalLink {
     return this.#rttMs
   }
 
+  /** Bytes that wait to be sent. */
+  get backlogBytes(): number {
+    return this.#socket?.bufferedAmount ?? 0
+  }
+
   /** Starts dialling; call once. */
   start(): void {
     this.#dial()
@@ -138,8 +137,17 @@ export class SignalLink {
 
   /** Sends a message; false while there is no joined connection. */
   send(message: ViewerMessage): boolean {
+    return this.#write(JSON.stringify(message))
+  }
+
+  /** The same for a message of socket-media.ts. */
+  sendBinary(bytes: Uint8Array<ArrayBuffer>): boolean {
+    return this.#write(bytes)
+  }
+
+  #write(data: string | Uint8Array<ArrayBuffer>): boolean {
     if (this.#state.kind !== 'joined' || this.#socket?.readyState !== OPEN) return false
-    this.#socket.send(JSON.stringify(message))
+    this.#socket.send(data)
     return true
   }
 
@@ -209,7 +217,7 @@ export class SignalLink {
     socket.onclose = giveUp
     socket.onmessage = (event) => {
       this.#unanswered.answered(socket)
-      const message = typeof event.data === 'string' ? parse(event.data) : undefined
+      const message = parse(event.data)
       if (message?.type === 'error') {
         giveUp()
         if (message.code === 'ERR_ROOM_MOVED' && originDials > 1) this.#join(relay, originDials - 1)
@@ -262,7 +270,8 @@ export class SignalLink {
 
   #receive(data: unknown): void {
     this.#unanswered.answered(this.#socket)
-    const message = typeof data === 'string' ? parse(data) : undefined
+    if (data instanceof ArrayBuffer) return this.#handlers.onBinary?.(new Uint8Array(data))
+    const message = parse(data)
     if (message === undefined) return
     switch (message.type) {
       case 'pong':
@@ -368,27 +377,6 @@ export class SignalLink {
     const own = this.#platform.relay
     if (!own.startsWith('https:') || relay.startsWith('https:')) return [relay]
     return `${own}/`.startsWith(`${relay.replace('http:', 'https:')}/`) ? [own] : []
-  }
-}
-
-function signalUrl(relay: string): string {
-  return `${relay.replace(/^http/, 'ws').replace(/\/$/, '')}/signal`
-}
-
-/** Without a `code` the relay takes it for a lost connection and keeps the seat. */
-function detach(socket: SignalSocket, code?: number): void {
-  socket.onopen = null
-  socket.onmessage = null
-  socket.onclose = null
-  socket.close(code)
-}
-
-function parse(data: string): RelayToViewer | undefined {
-  try {
-    return parseMessage(relayToViewer, data)
-  } catch {
-    // A newer relay may say things that this viewer does not know; they are no reason to stop playing.
-    return undefined
   }
 }
 

@@ -10,7 +10,7 @@ export function signalLinkOfPage(link: Link & { room: string }, handlers: Signal
   const relay = new URL('.', document.baseURI).href
   const signal = new SignalLink(link, handlers, {
     relay,
-    open: (url) => new WebSocket(url) as SignalSocket,
+    open: (url) => Object.assign(new WebSocket(url), { binaryType: 'arraybuffer' }) as SignalSocket,
     whyClosed: async () => await whyClosed(relay),
     // A pass keeps the seat by itself, and may have another role or person than the last one.
     ...(visit === undefined && { resume: { kept: stored(key), keep: (token) => store(key, token) } }),

@@ -23,6 +23,8 @@ export interface NestriDiagnostics {
   readonly seat: number | undefined
   /** Whether keyboard and mouse go to the room now: seat held, room live, captured, and a way open for them. */
   readonly engaged: boolean
+  /** How video, or a gamepad's input, travels. */
+  readonly path: 'webrtc' | 'websocket' | undefined
   /** Number of the last input message that this page sent; 0 before the first. */
   readonly inputSeq: number
   /** The last input that was seen in a picture. */
@@ -31,7 +33,7 @@ export interface NestriDiagnostics {
   stats(): ViewerSample | undefined
   /** Latest latencies in milliseconds, oldest first, at most 600 of each: per presented frame, and per echoed input. */
   latencies(): { glassToGlassMs: number[]; inputToPhotonMs: number[] }
-  /** The media connection whose picture is shown. Its video element is `video#video`; both are replaced with the stream. */
+  /** The WebRTC connection whose picture is shown. Its video element is `video#video`; both are replaced with the stream. */
   peerConnection(): RTCPeerConnection | undefined
 }
 
@@ -62,6 +64,7 @@ export function roomDiagnostics({ screen, seats, control, media, stats, mayPlay 
     role: () => seats.role,
     seat: () => seats.offer.mine,
     engaged: () => control.engaged && mayPlay() && media.inputConnection !== undefined,
+    path: () => media.connection?.path,
     inputSeq: () => control.sender.seq,
     lastEcho: () => join.photons.at(-1),
     stats: () => stats.history.at(-1),
@@ -81,6 +84,7 @@ export const NO_ROOM: DiagnosticsSource = {
   role: () => undefined,
   seat: () => undefined,
   engaged: () => false,
+  path: () => undefined,
   inputSeq: () => 0,
   lastEcho: () => undefined,
   stats: () => undefined,

@@ -3,6 +3,7 @@
 // list open, and never says what was pressed. No DOM.
 
 import type { InputEvent, PlayerReport, RelayToViewer, ViewerMessage } from '@nestri/protocol'
+import type { Connection as MediaConnection } from './media/connection.ts'
 import type { ViewerSample } from './stats/stats.ts'
 
 /** Keeps the reports far below the relay's limit for messages. */
@@ -81,14 +82,13 @@ export class PlayerReports {
 
 /** The round trip to the relay, which a page that is only a gamepad has too, and the loss of its video. */
 export async function measureConnection(
-  pc: RTCPeerConnection | undefined,
+  media: MediaConnection | undefined,
   sample: ViewerSample | undefined,
 ): Promise<Connection> {
   const lossPercent = sample?.lossPercent
-  const entries = [...((await pc?.getStats())?.values() ?? [])] as RTCIceCandidatePairStats[]
-  const seconds = entries.find(({ type, nominated }) => type === 'candidate-pair' && nominated)?.currentRoundTripTime
+  const rttMs = await media?.roundTripMs()
   return {
-    ...(seconds !== undefined && { rttMs: Math.round(seconds * 1_000) }),
+    ...(rttMs !== undefined && { rttMs: Math.round(rttMs) }),
     ...(lossPercent !== undefined && { lossPercent: Math.max(0, lossPercent) }),
   }
 }

@@ -2,16 +2,15 @@
 // The room page, which wires all parts together. Relay messages, media events and user actions update its state, and
 // `#render` derives the view from that state.
 
-import { isSpectatorLink, isSwitchOff } from '@nestri/protocol'
-import type { IceServer, Link, Refusal, RelayToViewer, ViewerMessage } from '@nestri/protocol'
-import { nextGameStatus } from '@nestri/viewer'
-import type { Connection, GameStatus, SignalHandlers, SignalLink } from '@nestri/viewer'
+import { isSpectatorLink, type Link, type Refusal, type RelayToViewer, type ViewerMessage } from '@nestri/protocol'
+import { type Connection, type GameStatus, nextGameStatus, type SignalHandlers, type SignalLink } from '@nestri/viewer'
 import { noteCommand } from '../shared/single-press.ts'
 import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
-import type { MediaConnection } from './media/media.ts'
+import type { Connection as MediaConnection } from './media/connection.ts'
 import { MediaPath } from './media/media-path.ts'
 import type { Permission } from './gamepad-control.ts'
+import { permissionOf } from './permission.ts'
 import { PlayControl } from './play-control.ts'
 import { Player } from './media/player.ts'
 import { FreezeDetector } from './media/freeze-detector.ts'
@@ -41,7 +40,7 @@ export class RoomPage {
   readonly reports: PlayerReports = new PlayerReports({
     send: (message) => this.send(message),
     hasSeat: () => this.seats.offer.mine !== undefined,
-    measure: async () => await measureConnection(this.#media.inputConnection?.pc, this.#stats.history.at(-1)),
+    measure: async () => await measureConnection(this.#media.inputConnection, this.#stats.history.at(-1)),
     nowMs: () => performance.now(),
     onChange: () => this.onRender?.(),
   })
@@ -52,7 +51,6 @@ export class RoomPage {
   readonly #frame = new RoomFrame(this.#closed.signal)
   readonly view: RoomView
   readonly seats: SeatKeeper
-  #iceServers: readonly IceServer[] = []
   readonly #player: Player = new Player(this.#frame.stage, this.#closed.signal, {
     onFrame: (metadata, shownMs) => this.#onFrame(metadata, shownMs),
     onSilenced: () => this.sound.onRefused(),
@@ -64,11 +62,8 @@ export class RoomPage {
   })
   readonly #freezes: FreezeDetector = new FreezeDetector()
   readonly #signal: SignalLink
-  readonly #media: MediaPath = this.#makeMediaPath()
-  readonly #stats: StatsCollector = new StatsCollector(
-    statsSourceOf(this.#media, this.#player, () => this.control.sender),
-    (sample) => this.#onSample(sample),
-  )
+  readonly #media: MediaPath
+  readonly #stats: StatsCollector
   readonly settings: RoomSettings
   readonly control: PlayControl
   #roomState: ScreenInput['roomState']
@@ -87,18 +82,13 @@ export class RoomPage {
       onAsk: (seat) => this.start(seat),
       signal,
     })
+    this.#signal = signalLinkOfPage(link, this.#signalHandlers(), visit)
+    this.#media = this.#makeMediaPath()
+    const source = statsSourceOf(this.#media, this.#player, () => this.control.sender)
+    this.#stats = new StatsCollector(source, (sample) => this.#onSample(sample))
     this.control = this.#makeControl(onMenu)
     this.settings = this.#makeSettings()
     this.view = this.#makeView(root, onMenu)
-    const device = { inputOnly: this.#isGamepad, screenOnly: visit?.mode === 'screen' }
-    const takesSeat = (): boolean => !!visit || !this.control.isTouchDevice
-    const handlers: SignalHandlers = {
-      person: () => ({ ...this.settings.person, ...device, ...this.#media.forHello(), takesSeat: takesSeat() }),
-      onMessage: (message) => this.#onMessage(message),
-      onConnection: (connection) => this.#onConnection(connection),
-      onNotice: (refusal) => this.#onNotice(refusal),
-    }
-    this.#signal = signalLinkOfPage(link, handlers, visit)
     this.#signal.start()
     if (this.#isGamepad) keepAwake(signal)
     else this.#stats.start(signal)
@@ -160,7 +150,6 @@ export class RoomPage {
     switch (message.type) {
       case 'welcome':
         this.room = this.visit?.title ?? message.room
-        this.#iceServers = message.iceServers
         this.seats.welcome(message.viewer, message.role)
         break
       case 'room-state':
@@ -199,9 +188,7 @@ export class RoomPage {
 
   #onNotice(refusal: Refusal): void {
     if (refusal.code === 'ERR_CODEC') this.#media.undecodable(codecOf(refusal))
-    else if (refusal.code === 'ERR_CONNECT_TIMEOUT') this.#media.fail(refusal.message)
-    else if (!this.#media.decoders.onNotice(refusal) && this.#shown?.kind !== 'ended')
-      this.view.toast.show(noticeText(refusal))
+    else if (!this.#media.onNotice(refusal) && this.#shown?.kind !== 'ended') this.view.toast.show(noticeText(refusal))
   }
 
   #onAction(action: ScreenAction): void {
@@ -237,17 +224,11 @@ export class RoomPage {
   }
 
   #permission(): Permission {
-    const { role, offer, isKnown } = this.seats
-    if (role !== 'player' || !this.#started || offer.mine === undefined) return 'no'
-    const { kind } = this.#signal.connection
-    if (kind === 'refused' || kind === 'finished' || isSwitchOff(this.#roomState?.outlook?.cause)) return 'no'
-    const ready = kind === 'joined' && isKnown && this.#roomState?.state === 'live'
-    return ready && !this.#isPaused ? 'yes' : 'paused'
+    const state = { connection: this.#signal.connection, roomState: this.#roomState }
+    return this.#started ? permissionOf(this.seats, state, this.#isPaused) : 'no'
   }
 
-  #onTracks(connection: MediaConnection, video?: MediaStreamTrack, audio?: MediaStreamTrack): void {
-    if (this.#isGamepad) return this.#media.promote(connection)
-    if (video === undefined) return
+  #onTracks(connection: MediaConnection, video: MediaStreamTrack, audio?: MediaStreamTrack): void {
     this.#player.show(video, audio, () => {
       this.#media.promote(connection)
       this.#stats.restart()
@@ -353,20 +334,37 @@ export class RoomPage {
     })
   }
 
+  #signalHandlers(): SignalHandlers {
+    const device = { inputOnly: this.#isGamepad, screenOnly: this.visit?.mode === 'screen' }
+    const takesSeat = (): boolean => !!this.visit || !this.control.isTouchDevice
+    return {
+      person: () => ({ ...this.settings.person, ...device, ...this.#media.forHello(), takesSeat: takesSeat() }),
+      onMessage: (message) => this.#onMessage(message),
+      onBinary: (bytes) => this.#media.onBinary(bytes),
+      onConnection: (connection) => this.#onConnection(connection),
+      onNotice: (refusal) => this.#onNotice(refusal),
+    }
+  }
+
   #makeMediaPath(): MediaPath {
     return new MediaPath({
-      player: () => this.seats.role === 'player',
-      iceServers: () => this.#iceServers,
-      send: (message) => this.send(message),
+      isInputOnly: this.#isGamepad,
+      link: this.#signal,
+      volumeOf: (track) => this.#player.volumeOf(track),
       handlers: {
         onTracks: (connection, video, audio) => this.#onTracks(connection, video, audio),
         onState: () => this.#render(),
+        onNote: (text) => this.view.toast.show(text),
         onEcho: (echo, atMs) => this.#stats.addEcho(echo, atMs),
         onRumble: (rumble) => {
           if (rumble.viewer === this.seats.viewer) this.control.gamepads.all.rumble(rumble)
         },
         onCopied: (text) => this.settings.clipboard.copied(text),
         onInputChannels: (isOpen) => this.#onInputChannels(isOpen),
+        onInputMoved: () => {
+          this.control.gamepads.all.forget()
+          this.control.gamepads.all.start()
+        },
       },
     })
   }

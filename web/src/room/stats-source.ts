@@ -8,11 +8,8 @@ import type { StatsSource } from './stats/stats.ts'
 
 export function statsSourceOf(media: MediaPath, player: Player, sender: () => InputSender): StatsSource {
   return {
-    connection: () => {
-      const pc = media.connection?.pc
-      const { track } = player
-      return pc === undefined || track === undefined ? undefined : { pc, track }
-    },
+    read: async () => player.track && (await media.connection?.read(player.track)),
+    timesOf: (metadata) => player.track && media.connection?.timesOf(player.track, metadata),
     rendition: () => player.rendition,
     backlogBytes: () => media.inputConnection?.backlogBytes ?? 0,
     sender,

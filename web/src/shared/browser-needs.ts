@@ -5,11 +5,22 @@ const REMEDY = 'Use a current Chrome, Edge, Firefox or Safari.'
 
 /** Sentences for the player, or undefined if the browser can play. */
 export function browserProblem(): string | undefined {
-  if (typeof RTCPeerConnection !== 'function')
-    return `This browser has no WebRTC, or a setting or extension has switched it off. Games need it for their video. ${REMEDY}`
+  const obstacle = webCodecsProblem()
+  if (typeof RTCPeerConnection !== 'function' && obstacle !== undefined)
+    return `This browser has no WebRTC, or a setting or extension has switched it off. ${obstacle} ${REMEDY}`
   if (!('requestVideoFrameCallback' in HTMLVideoElement.prototype))
     return `This browser is too old to tell when a video frame is shown, which games need. ${REMEDY}`
   return undefined
+}
+
+/** Why video cannot come over the page's WebSocket, as a sentence, or undefined if it can. */
+export function webCodecsProblem(): string | undefined {
+  if (!isSecureContext) return socketProblem('browsers allow that only with HTTPS')
+  return 'VideoDecoder' in globalThis ? undefined : socketProblem('this browser lacks WebCodecs')
+}
+
+export function socketProblem(reason: string): string {
+  return `Video cannot use the page's own connection instead, because ${reason}.`
 }
 
 /** Whether the browser says that it runs on a TV. */

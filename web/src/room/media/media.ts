@@ -2,38 +2,21 @@
 // One RTCPeerConnection: answers the relay's offers, opens the negotiated data channels, and reports tracks, frame
 // echoes and connection state. media-path.ts decides which connection is in use and when to request a new one.
 
-import {
-  CopiedText,
-  decodeEcho,
-  decodeRumble,
-  type FrameEcho,
-  type GamepadRumble,
-  type IceServer,
-  INPUT_STREAM_ID,
-  MOTION_LIFETIME_MS,
-  MOTION_STREAM_ID,
-  type RelayToViewer,
-} from '@nestri/protocol'
+import { INPUT_STREAM_ID, MOTION_LIFETIME_MS, MOTION_STREAM_ID } from '@nestri/protocol'
+import type { IceServer, RelayToViewer } from '@nestri/protocol'
+import type { CaptureReport, FrameTimes } from '../stats/latency.ts'
+import { type Reading, readReport, type StatsEntry } from '../stats/sample.ts'
+import { type Connection, type EchoHandlers, echoReader, type InputChannel, MAX_BACKLOG_BYTES } from './connection.ts'
 import { hasDataChannels, hasSound, refusedVideoCodec, withStereo } from './sdp.ts'
 import { attachSoundWorker, loadSoundWorker } from './sound-transform.ts'
 import { surroundEdit } from './surround.ts'
 
 export type Offer = Extract<RelayToViewer, { type: 'offer' }>
 
-/** Motion that waits longer than a few milliseconds is worthless: the sender keeps it and sums it up instead. */
-const MOTION_BACKLOG_BYTES = 1_024
-/** Keys must arrive, but a backlog of this size means that nothing gets through any more. */
-const INPUT_BACKLOG_BYTES = 64 * 1_024
-
-export interface MediaHandlers {
-  /** The tracks after an offer was applied. */
-  onTracks(video: MediaStreamTrack | undefined, audio: MediaStreamTrack | undefined): void
+export interface MediaHandlers extends EchoHandlers {
+  /** An offer was applied, so the tracks may have changed. */
+  onTracks(): void
   onPath(state: RTCPeerConnectionState): void
-  onEcho(echo: FrameEcho, atMs: number): void
-  /** A game lets a player's gamepad rumble; it may be another player's. */
-  onRumble(rumble: GamepadRumble): void
-  /** A program in the room has copied text. */
-  onCopied(text: string): void
   /** Both input channels are open, or one of them closed. */
   onInputChannels(open: boolean): void
 }
@@ -50,7 +33,8 @@ export interface MediaOptions {
 export type Answered = { sdp: string } | { refusedCodec: string }
 
 /** One media connection to the relay. */
-export class MediaConnection {
+export class MediaConnection implements Connection {
+  readonly path = 'webrtc'
   readonly pc: RTCPeerConnection
   readonly #options: MediaOptions
   #input: RTCDataChannel | undefined
@@ -75,7 +59,15 @@ export class MediaConnection {
     return this.#track('video')
   }
 
-  /** Bytes of input that wait in the browser. */
+  get audioTrack(): MediaStreamTrack | undefined {
+    return this.#track('audio')
+  }
+
+  /** Whether it is connected, with all channels that it has. */
+  get isReady(): boolean {
+    return this.pc.connectionState === 'connected' && (this.#input === undefined || this.inputOpen)
+  }
+
   get backlogBytes(): number {
     return (this.#input?.bufferedAmount ?? 0) + (this.#motion?.bufferedAmount ?? 0)
   }
@@ -96,17 +88,34 @@ export class MediaConnection {
     if (refusedCodec !== undefined) return { refusedCodec }
     await this.pc.setLocalDescription({ type: 'answer', sdp })
     for (const receiver of this.pc.getReceivers()) setLowDelay(receiver)
-    this.#options.handlers.onTracks(this.#track('video'), this.#track('audio'))
+    this.#options.handlers.onTracks()
     return { sdp }
   }
 
-  /** Sends one input message; false where the channel is not open or too full. */
-  send(channel: 'input' | 'motion', bytes: Uint8Array<ArrayBuffer>): boolean {
+  send(channel: InputChannel, bytes: Uint8Array<ArrayBuffer>): boolean {
     const target = channel === 'input' ? this.#input : this.#motion
-    const limit = channel === 'input' ? INPUT_BACKLOG_BYTES : MOTION_BACKLOG_BYTES
-    if (target?.readyState !== 'open' || target.bufferedAmount > limit) return false
+    if (target?.readyState !== 'open' || target.bufferedAmount > MAX_BACKLOG_BYTES[channel]) return false
     target.send(bytes)
     return true
+  }
+
+  async roundTripMs(): Promise<number | undefined> {
+    const entries = [...(await this.pc.getStats()).values()] as RTCIceCandidatePairStats[]
+    const seconds = entries.find(({ type, nominated }) => type === 'candidate-pair' && nominated)?.currentRoundTripTime
+    return seconds === undefined ? undefined : seconds * 1_000
+  }
+
+  async read(track: MediaStreamTrack): Promise<Reading | undefined> {
+    const entries: StatsEntry[] = []
+    const report = await this.pc.getStats().catch(() => undefined)
+    report?.forEach((entry: StatsEntry) => entries.push(entry))
+    return readReport(entries, { trackId: track.id, atMs: performance.now() })
+  }
+
+  timesOf(track: MediaStreamTrack, { rtpTimestamp }: VideoFrameCallbackMetadata): FrameTimes {
+    const receiver = this.pc.getReceivers().find((one) => one.track === track)
+    const sources: Partial<CaptureReport>[] = receiver?.getSynchronizationSources() ?? []
+    return { rtpTimestamp, captures: sources.filter((one): one is CaptureReport => one.captureTimestamp !== undefined) }
   }
 
   close(): void {
@@ -139,15 +148,9 @@ export class MediaConnection {
     this.#echo?.close()
     this.#echo = this.pc.createDataChannel('echo', { negotiated: true, id: echoStreamId })
     this.#echo.binaryType = 'arraybuffer'
-    const copied = new CopiedText()
+    const readEcho = echoReader(handlers)
     this.#echo.onmessage = (event) => {
-      if (!(event.data instanceof ArrayBuffer)) return
-      const bytes = new Uint8Array(event.data)
-      const [echo, rumble] = [decodeEcho(bytes), decodeRumble(bytes)]
-      if (echo !== undefined) handlers.onEcho(echo, performance.now())
-      if (rumble !== undefined) handlers.onRumble(rumble)
-      const text = copied.take(bytes)
-      if (text !== undefined) handlers.onCopied(text)
+      if (event.data instanceof ArrayBuffer) readEcho(new Uint8Array(event.data))
     }
   }
 

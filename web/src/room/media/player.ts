@@ -72,6 +72,11 @@ export class Player {
     return this.#muted
   }
 
+  /** How loud sound that bypasses the element must be, if it belongs to `video`: 0..1. */
+  volumeOf(video: MediaStreamTrack): number {
+    return video === this.track && !this.#muted ? this.#volume : 0
+  }
+
   /** Shows new tracks from their first frame on. The same video track again only changes the sound. */
   show(video: MediaStreamTrack, audio: MediaStreamTrack | undefined, onFirstFrame: () => void): void {
     this.#audio = audio
@@ -80,6 +85,7 @@ export class Player {
       setAudio(known.element, audio)
       return
     }
+    this.#setRendition('first')
     this.#next?.element.remove()
     const element = el('video', { class: 'video coming', attributes: { tabindex: '-1' } })
     element.autoplay = true
@@ -103,7 +109,6 @@ export class Player {
 
   /** Follows what the relay says about the video. */
   onMessage(message: RelayToViewer): void {
-    if (message.type === 'offer' && message.fresh) this.#setRendition('first')
     if (message.type === 'rendition') this.#setRendition(message.rendition)
     // The last frame stays while the room waits, and so does its layout.
     if (message.type !== 'room-state' || message.state !== 'live') return
@@ -119,7 +124,8 @@ export class Player {
     const stream = shown?.element.srcObject
     if (shown === undefined || !(stream instanceof MediaStream)) return
     if (!isSoundOnly && stream.getVideoTracks().length > 0) return
-    shown.element.srcObject = new MediaStream([...(isSoundOnly ? [] : [shown.video]), ...stream.getAudioTracks()])
+    const tracks = [...(isSoundOnly ? [] : [shown.video]), ...stream.getAudioTracks()]
+    if (tracks.length > 0) shown.element.srcObject = new MediaStream(tracks)
     void this.#play(shown.element)
     this.#takeOver(shown)
   }

@@ -8,7 +8,7 @@ import type { FrameEcho } from '@nestri/protocol'
 /** Video RTP clock, Hz (RFC 6184 §5.1, RFC 7741 §4.1). */
 const VIDEO_CLOCK_HZ = 90_000
 /** Milliseconds from the NTP era (1900) to the Unix epoch (RFC 5905 §6). */
-const NTP_TO_UNIX_MS = 2_208_988_800_000
+export const NTP_TO_UNIX_MS = 2_208_988_800_000
 /** Frames, inputs and results that are remembered: 5 s at 120 fps. */
 const MAX_ENTRIES = 600
 /** A jump of the timestamps by more than this is another stream; a frame later than this after an echo is not its own. */
@@ -27,6 +27,13 @@ export interface CaptureReport {
   captureTimestamp: number
   /** Capture clock minus the sender's clock (the relay's), milliseconds; undefined where the sender told none. */
   senderCaptureTimeOffset?: number | undefined
+}
+
+/** What a connection knows about a presented frame. */
+export interface FrameTimes {
+  rtpTimestamp?: number | undefined
+  /** Of this frame, or of its neighbours. */
+  captures: readonly CaptureReport[]
 }
 
 /** One presented frame (`VideoFrameCallbackMetadata`). */

@@ -53,7 +53,7 @@ export interface ViewerStats {
   packetsReceived: number | undefined
   pliCount: number | undefined
   nackCount: number | undefined
-  /** Way of the media: `udp` or `tcp`. */
+  /** Way of the media: `udp` or `tcp` with WebRTC, or `websocket`. */
   protocol: string | undefined
   /** Energy of the sound since the stream began (webrtc-stats totalAudioEnergy). */
   audioEnergy: number | undefined

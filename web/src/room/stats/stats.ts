@@ -6,9 +6,9 @@ import { percentile } from '@nestri/protocol'
 import type { EncoderInfo, FrameEcho, Rendition, StreamStats } from '@nestri/protocol'
 import { type Lag, lagCause, type LagStats, roomLagStats } from '@nestri/viewer'
 import type { InputSender } from '../input/input-sender.ts'
-import { type CaptureReport, LatencyJoin } from './latency.ts'
+import { type FrameTimes, LatencyJoin } from './latency.ts'
 import { RefreshRate } from './refresh-rate.ts'
-import { statsBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerStats } from './sample.ts'
+import { statsBetween, type Reading, RelayClock, type ViewerStats } from './sample.ts'
 import { ScreenPhase } from './screen-phase.ts'
 
 const INTERVAL_MS = 1_000
@@ -43,17 +43,13 @@ export interface ViewerSample extends ViewerStats {
 
 /** What is measured; asked anew each second, because connections are replaced. */
 export interface StatsSource {
-  connection: () => { pc: RTCPeerConnection; track: MediaStreamTrack } | undefined
+  /** The counters of the video that is shown. */
+  read: () => Promise<Reading | undefined>
+  timesOf: (metadata: VideoFrameCallbackMetadata) => FrameTimes | undefined
   rendition: () => Rendition
   backlogBytes: () => number
   /** Gets what would suit this screen. */
   sender: () => Pick<InputSender, 'phase' | 'clock'>
-}
-
-interface CaptureSource {
-  rtpTimestamp: number
-  captureTimestamp?: number
-  senderCaptureTimeOffset?: number
 }
 
 /** Collects samples; `onSample` gets the newest first in time order. */
@@ -107,10 +103,10 @@ export class StatsCollector {
   /** A frame was presented, by the refresh of the screen at `shownMs`. */
   addFrame(metadata: VideoFrameCallbackMetadata, shownMs: number): void {
     this.#followScreen(metadata, shownMs)
-    if (metadata.rtpTimestamp === undefined) return
-    const source = this.#source.connection()
-    if (source !== undefined) for (const report of captureReports(source)) this.join.addCapture(report)
-    const frame = { rtpTimestamp: metadata.rtpTimestamp, presentedAtMs: metadata.expectedDisplayTime }
+    const { rtpTimestamp, captures = [] } = this.#source.timesOf(metadata) ?? {}
+    if (rtpTimestamp === undefined) return
+    for (const report of captures) this.join.addCapture(report)
+    const frame = { rtpTimestamp, presentedAtMs: metadata.expectedDisplayTime }
     const unixOffsetMs = Date.now() - performance.now()
     const { glassMs } = this.join.addFrame(frame, { unixOffsetMs, relayOffsetMs: this.#relayClock.aheadMs })
     if (glassMs !== undefined) this.#glassSeen += 1
@@ -137,17 +133,12 @@ export class StatsCollector {
   async #collect(): Promise<void> {
     this.#busy = true
     try {
-      const source = this.#source.connection()
-      const report = source === undefined ? undefined : await source.pc.getStats()
-      const entries: StatsEntry[] = []
-      report?.forEach((entry: StatsEntry) => entries.push(entry))
-      const atMs = performance.now()
-      const reading = source && readReport(entries, { trackId: source.track.id, atMs })
+      const reading = await this.#source.read()
       const before = this.#reading
       this.#reading = reading
       if (reading === undefined || before?.streamId !== reading.streamId) return
       this.#relayClock.add(reading, Date.now() - (performance.timeOrigin + performance.now()))
-      this.#publish(statsBetween(before, reading), atMs)
+      this.#publish(statsBetween(before, reading), reading.atMs)
     } finally {
       this.#busy = false
     }
@@ -190,14 +181,6 @@ export class StatsCollector {
       inputBacklogBytes: sample.inputBacklogBytes,
     }
   }
-}
-
-function captureReports(source: { pc: RTCPeerConnection; track: MediaStreamTrack }): CaptureReport[] {
-  const receiver = source.pc.getReceivers().find(({ track }) => track === source.track)
-  const sources: CaptureSource[] = receiver?.getSynchronizationSources() ?? []
-  return sources.flatMap(({ rtpTimestamp, captureTimestamp, senderCaptureTimeOffset }) =>
-    captureTimestamp === undefined ? [] : { rtpTimestamp, captureTimestamp, senderCaptureTimeOffset },
-  )
 }
 
 function latency(values: readonly number[]): Latency | undefined {

@@ -227,9 +227,9 @@ test('who waits for the picture of a publisher that answers no requests, as OBS 
 })
 
 test('a blocked path is told apart from a relay that does not answer', () => {
-  const screen = screenOf(input({ media: { kind: 'no-path', untilMs: 12_000 }, video: 'none' }))
+  const screen = screenOf(input({ media: { kind: 'no-path', untilMs: 12_000, socket: 'No HTTPS.' }, video: 'none' }))
   assert.equal(screen.kind, 'no-path')
-  assert.match(screen.hint, /UDP/)
+  assert.match(screen.hint, /UDP.* No HTTPS\. /)
 })
 
 test('a browser without the decoder is named with the codec', () => {
@@ -286,7 +286,7 @@ test('every combination of states has a title', () => {
     { kind: 'none' },
     { kind: 'connecting' },
     { kind: 'connected' },
-    { kind: 'no-path', untilMs: 0 },
+    { kind: 'no-path', untilMs: 0, socket: '' },
     { kind: 'undecodable', codec: 'AV1' },
   ]
   const states: ScreenInput['roomState'][] = [

@@ -135,10 +135,10 @@ function joinedScreen(input: ScreenInput): Screen {
   const { roomState, media, formatRefusal } = input
   if (roomState?.state === 'ended') return endedScreen(input)
   if (roomState?.state === 'waiting') return withoutRunner(input, roomState.outlook)
-  if (media.kind === 'unsupported') return unsupportedScreen(media.reason)
+  if (media.kind === 'unsupported') return unsupportedScreen(media)
   if (formatRefusal !== undefined && input.video !== 'moving') return formatScreen(input, formatRefusal)
   if (media.kind === 'undecodable') return undecodableScreen(input, media.codec)
-  if (media.kind === 'no-path' && input.video !== 'moving') return noPathScreen(input, media.untilMs)
+  if (media.kind === 'no-path' && input.video !== 'moving') return noPathScreen(input, media)
   return input.gamepad === undefined ? mediaScreen(input) : gamepadScreen(input, input.gamepad)
 }
 
@@ -299,13 +299,13 @@ function nextDial(input: ScreenInput, connection: Extract<Connection, { kind: 'd
   return `Next try ${inSeconds(connection.untilMs - input.nowMs)}.`
 }
 
-function noPathScreen(input: ScreenInput, untilMs: number): Screen {
+function noPathScreen(input: ScreenInput, { untilMs, socket }: Extract<MediaState, { kind: 'no-path' }>): Screen {
   return screen('no-path', {
     cover: input.video === 'none' ? 'full' : 'veil',
     tone: 'bad',
     title: 'The game does not get through',
     text: `The server answers, but its stream does not arrive. Next try ${inSeconds(untilMs - input.nowMs)}.`,
-    hint: 'A firewall, proxy or VPN blocks it over UDP and over TCP. Try another network, or tell the host.',
+    hint: `A firewall, proxy or VPN blocks WebRTC over UDP and over TCP. ${socket} Try another network, or tell the host.`,
     details: 'Allow UDP or TCP to the media ports of the relay, or set up a TURN server. (ERR_CONNECT_TIMEOUT)',
     code: 'ERR_CONNECT_TIMEOUT',
     actions: [{ action: 'restart', label: 'Try now' }, ROOMS],
@@ -358,13 +358,13 @@ function formatScreen(input: ScreenInput, refusal: Refusal): Screen {
   }
 }
 
-function unsupportedScreen(details: string): Screen {
+function unsupportedScreen({ reason, socket }: Extract<MediaState, { kind: 'unsupported' }>): Screen {
   return screen('unsupported', {
     tone: 'bad',
     title: 'This browser cannot stream games',
-    text: 'It lacks WebRTC, or has it switched off.',
+    text: `It lacks WebRTC, or has it switched off. ${socket}`,
     hint: 'Use a current Chrome, Edge, Firefox or Safari.',
-    details,
+    details: reason,
     actions: [ROOMS],
   })
 }
