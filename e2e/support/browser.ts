@@ -46,15 +46,17 @@ const FIREFOX_PREFERENCES: Preferences = {
  * download: rooms for it send VP8.
  * @param preferences what its user has set in about:config
  * @param env variables in addition to the base environment
+ * @param options with `hasWindow`, it is not headless, and opens a window on the DISPLAY of `env`
  */
 export async function openFirefox(
   preferences: Preferences = {},
   env: Readonly<Record<string, string>> = {},
+  options: { hasWindow?: boolean } = {},
 ): Promise<Browser> {
   const browser = await firefox.launch({
     channel: 'moz-firefox',
     executablePath: FIREFOX,
-    headless: true,
+    headless: options.hasWindow !== true,
     env: { ...baseEnv(), ...env },
     firefoxUserPrefs: { ...FIREFOX_PREFERENCES, ...preferences },
   })

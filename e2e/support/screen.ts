@@ -31,7 +31,10 @@ export interface Screen extends AsyncDisposable {
 }
 
 /** With `wayland`, a compositor covers it, and programs know of nothing else. */
-export async function openScreen(system: 'x11' | 'wayland' = 'x11'): Promise<Screen> {
+export async function openScreen(
+  system: 'x11' | 'wayland' = 'x11',
+  { showsCursor = false }: { showsCursor?: boolean } = {},
+): Promise<Screen> {
   await using stack = new AsyncDisposableStack()
   const folder = await mkdtemp(join(tmpdir(), 'nestri-screen-'))
   stack.defer(async () => await rm(folder, { recursive: true, force: true }))
@@ -46,7 +49,7 @@ export async function openScreen(system: 'x11' | 'wayland' = 'x11'): Promise<Scr
     '-nolisten',
     'tcp',
     '-noreset',
-    '-nocursor',
+    ...(showsCursor ? [] : ['-nocursor']),
   ]
   const server = stack.use(startProgram({ name: 'screen', command: 'Xvfb', args }))
   const number = await waitFor(() => server.lines.find((text) => /^\d+$/.test(text)), {
