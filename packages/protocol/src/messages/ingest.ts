@@ -9,6 +9,7 @@ import { gameHealth } from './game-health.ts'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { seatTraits } from './players.ts'
+import { pointerUpdate } from './pointer.ts'
 import { encoderInfo, streamStats } from './room-info.ts'
 import { videoSize } from './video-layout.ts'
 
@@ -76,6 +77,7 @@ export const runnerMessage = v.variant('type', [
   heartbeat,
   interrupted,
   secondStatus,
+  pointerUpdate,
   v.object({ ...emulatorAnswer.entries, viewer: shortText }),
   bye,
 ])
@@ -130,6 +132,8 @@ const relays = v.object({ type: v.literal('relays'), urls: v.pipe(v.array(origin
 const migrate = v.object({ type: v.literal('migrate'), url: origin })
 /** Whether anybody looks at the room: without, no media is needed. Until it is told somebody does. */
 const watched = v.object({ type: v.literal('watched'), watched: v.boolean() })
+/** Only if the stats have `sendsPointer`: leave the pointer out of the video and send `pointer`, or stop that. */
+const sendPointer = v.object({ type: v.literal('send-pointer'), on: v.boolean() })
 /** One of the runner's `formats`. It changes to it, says `encoder` and offers again, or takes it off its list. */
 const format = v.object({ type: v.literal('format'), format: videoFormat })
 const relayHeartbeat = v.object({ type: v.literal('heartbeat') })
@@ -148,6 +152,7 @@ export const relayToRunner = v.variant('type', [
   relays,
   migrate,
   watched,
+  sendPointer,
   format,
   v.object({ ...emulatorRequest.entries, viewer: shortText }),
   relayHeartbeat,

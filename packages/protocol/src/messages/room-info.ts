@@ -153,6 +153,8 @@ export const streamStats = v.object({
   shares: v.exactOptional(v.object({ clipboard: v.boolean(), microphone: v.boolean() })),
   /** Whether the video takes the size of the first player's window; players then send `screen` messages. Missing = no. */
   followsPlayer: v.exactOptional(v.boolean()),
+  /** Whether pages can draw the pointer in place of the encoder; they then send `draw-pointer`. Missing = no. */
+  sendsPointer: v.exactOptional(v.boolean()),
   /** Missing where the room has no program of its own. */
   game: v.exactOptional(gameInfo),
   /** Whether the game draws few frames because it cannot draw more. Missing if the runner cannot tell. */
@@ -336,6 +338,8 @@ export const roomList = v.object({
   joins: v.exactOptional(v.array(joinResult)),
   /** For the host of a library's sessions: the ids in the passes that get video on this relay. Missing before 0.5.0. */
   passesWithVideo: v.exactOptional(v.array(linkId)),
+  /** Those of them whose media travels on their WebSocket. Missing if there are none. */
+  passesOnSocket: v.exactOptional(v.array(linkId)),
   /** For operators only: rooms with removed links. */
   removals: v.exactOptional(v.array(v.object({ room: roomName, links: removedLinks }))),
 })

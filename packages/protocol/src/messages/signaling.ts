@@ -8,6 +8,7 @@ import { emulatorAnswer, emulatorRequest } from './emulator.ts'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { chosenName, counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { MAX_LISTED_WAITING, playerNumber, playerReport, reportAction } from './players.ts'
+import { drawPointer, pointerUpdate } from './pointer.ts'
 import { encoderInfo, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
 import { videoLayout, videoSize } from './video-layout.ts'
 
@@ -108,7 +109,7 @@ const listViewers = v.object({ type: v.literal('list-viewers') })
 /** Disconnects a viewer and refuses its link from now on. */
 const removeViewer = v.object({ type: v.literal('remove-viewer'), viewer: shortText })
 /** Requests that only the player in charge may make. `viewers` answers the first two. */
-export const moderation = v.variant('type', [listViewers, removeViewer, emulatorRequest])
+export const moderation = v.variant('type', [listViewers, removeViewer, emulatorRequest, drawPointer])
 export type Moderation = v.InferOutput<typeof moderation>
 /** Asks for a `resume-token` with new links, so that each friend gets a different one. For relays that sent `playAlong`. */
 const newLinks = v.object({ type: v.literal('new-links') })
@@ -153,6 +154,7 @@ export const viewerMessage = v.variant('type', [
   newLinks,
   capBitrate,
   emulatorRequest,
+  drawPointer,
   socketMedia,
   keyFrame,
   ping,
@@ -308,6 +310,7 @@ export const relayToViewer = v.variant('type', [
   renditionChange,
   emulatorAnswer,
   playerReport,
+  pointerUpdate,
   socketMedia,
   pong,
   error,
