@@ -122,6 +122,7 @@ core_sources = files(
   'wayland/wayland_protocols.cpp',
   'wayland/wayland_source.cpp',
   'x11/partial_frames.cpp',
+  'x11/pointer_sender.cpp',
   'x11/x11_clipboard.cpp',
   'x11/x11_connection.cpp',
   'x11/x11_damage.cpp',

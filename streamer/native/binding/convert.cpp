@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "convert.h"
+#include "pointer_event.h"
 
 #include <string>
 #include <type_traits>
@@ -313,6 +314,7 @@ Napi::Value toJs(Napi::Env env, const Event& event) {
             return named("screen-clock",
                          {{"refreshNs", Napi::Number::New(env, e.refreshNs)}, {"laterUs", js(env, e.laterUs)}});
           },
+          [&](const PointerEvent& e) { return pointerToJs(env, e); },
           [&](const InputReadyEvent& e) {
             return named("input-ready", {{"streamId", js(env, e.streamId)}});
           },

@@ -52,6 +52,7 @@ Napi::Function SessionWrap::define(Napi::Env env) {
                       InstanceMethod<&SessionWrap::setBitrate>("setBitrate"),
                       InstanceMethod<&SessionWrap::setWatched>("setWatched"),
                       InstanceMethod<&SessionWrap::setHalved>("setHalved"),
+                      InstanceMethod<&SessionWrap::sendPointer>("sendPointer"),
                       InstanceMethod<&SessionWrap::setFraming>("setFraming"),
                       InstanceMethod<&SessionWrap::pause>("pause"),
                       InstanceMethod<&SessionWrap::takePlayerScreens>("takePlayerScreens"),
@@ -208,6 +209,11 @@ void SessionWrap::setWatched(const Napi::CallbackInfo& info) {
 void SessionWrap::setHalved(const Napi::CallbackInfo& info) {
   if (!closing_)
     session_->setHalved(info[0].ToBoolean());
+}
+
+void SessionWrap::sendPointer(const Napi::CallbackInfo& info) {
+  if (!closing_)
+    session_->sendPointer(info[0].ToBoolean());
 }
 
 void SessionWrap::pause(const Napi::CallbackInfo& info) {

@@ -40,6 +40,7 @@ class SessionWrap : public Napi::ObjectWrap<SessionWrap> {
   void setBitrate(const Napi::CallbackInfo& info);
   void setWatched(const Napi::CallbackInfo& info);
   void setHalved(const Napi::CallbackInfo& info);
+  void sendPointer(const Napi::CallbackInfo& info);
   void pause(const Napi::CallbackInfo& info);
   void setFraming(const Napi::CallbackInfo& info);
   Napi::Value takePlayerScreens(const Napi::CallbackInfo& info);

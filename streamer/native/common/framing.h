@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which part of the desktop is streamed, and at what size. Both may change while a session runs. Thread-safe.
+// Which part of the desktop is streamed, at what size, and whether with the pointer. All may change while a session
+// runs. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -50,10 +51,24 @@ class Framing {
     return viewport_;
   }
 
+  /// Asks for the pointer as events, or in the frames again.
+  void sendPointer(bool isOn) {
+    const std::scoped_lock lock(mutex_);
+    pointerRequest_ = isOn ? ++pointerRequests_ : 0;
+  }
+
+  /// 0 while the pointer belongs in the frames. Each request has its own number, because it begins with the image.
+  [[nodiscard]] uint64_t pointerRequest() const {
+    const std::scoped_lock lock(mutex_);
+    return pointerRequest_;
+  }
+
  private:
   mutable std::mutex mutex_;
   FrameSize stream_;
   std::optional<Viewport> viewport_;
+  uint64_t pointerRequests_ = 0;
+  uint64_t pointerRequest_ = 0;
 };
 
 }  // namespace nestri

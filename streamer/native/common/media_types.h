@@ -119,6 +119,29 @@ struct ScreenClockEvent {
   uint32_t refreshNs;
   int laterUs;
 };
+/// The pointer, for pages that draw it (packages/protocol/src/messages/pointer.ts).
+struct PointerEvent {
+  struct Position {
+    int x = 0;
+    int y = 0;
+    /// Of the captured area.
+    int widthPx = 0;
+    int heightPx = 0;
+    bool operator==(const Position&) const = default;
+  };
+  struct Image {
+    int widthPx = 0;
+    int heightPx = 0;
+    int hotX = 0;
+    int hotY = 0;
+    std::vector<uint8_t> rgba;
+    bool operator==(const Image&) const = default;
+  };
+  /// Nothing = pages draw no pointer.
+  std::optional<Position> position;
+  /// Nothing = the last one holds.
+  std::optional<Image> image;
+};
 struct TransitionEvent {
   std::string stage;
   std::string before;
@@ -136,7 +159,7 @@ struct ErrorEvent {
 };
 
 using Event = std::variant<OfferEvent, ConnectionEvent, FirstFrameEvent, InputReadyEvent, CopiedEvent, ScreenClockEvent,
-                           TransitionEvent, WarningEvent, ErrorEvent, LinkReport>;
+                           PointerEvent, TransitionEvent, WarningEvent, ErrorEvent, LinkReport>;
 
 /// Takes events from any thread and never blocks.
 using EventSink = std::function<void(Event)>;

@@ -67,6 +67,8 @@ class Session {
   void setHalved(bool halved);
   /// The stream's size and the part of the desktop that it shows, from the next frame on.
   void setFraming(FrameSize stream, std::optional<Viewport> viewport);
+  /// While it is on, the pointer of an X server comes as events and is left out of the frames.
+  void sendPointer(bool isOn) { framing_->sendPointer(isOn); }
   /// The window sizes that players have reported since the last call.
   [[nodiscard]] std::map<std::string, FrameSize> takePlayerScreens() { return screens_->take(); }
   void requestKeyFrame(KeyFrameReason reason);

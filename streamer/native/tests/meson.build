@@ -19,6 +19,7 @@ if doctest.found() and x11.found() and xext.found()
     'input/letterbox_test.cpp',
     'input/emulator_chord_test.cpp',
     'input/partial_frames_test.cpp',
+    'input/pointer_sender_test.cpp',
     'input/pointer_test.cpp',
     'input/x11_test.cpp',
     dependencies: [core, gamepad_devices, doctest],

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "x11_screen.h"
+#include "native/base/monotonic.h"
 #include "x11_repaint.h"
 #include "x11_requests.h"
 
@@ -123,7 +124,7 @@ struct X11Screen::PointerReply {
 };
 
 Result<std::unique_ptr<X11Screen>> X11Screen::open(const std::string& display, int framerateFps,
-                                                   const std::string& frameFormat) {
+                                                   const std::string& frameFormat, PointerSender& pointerSender) {
   int number = 0;
   xcb_connection_t* connection = connectToDisplay(display, &number);
   const auto refuse = [&](const std::string& reason) {
@@ -141,16 +142,16 @@ Result<std::unique_ptr<X11Screen>> X11Screen::open(const std::string& display, i
   if (format == GST_VIDEO_FORMAT_UNKNOWN)
     return refuse("its screen has " + std::to_string(screen->root_depth) + " bits a pixel; 24 can be captured");
   std::unique_ptr<X11Screen> opened(
-      new X11Screen(connection, *screen, format, bitsPerPixel, framerateFps, frameFormat));
+      new X11Screen(connection, *screen, format, bitsPerPixel, framerateFps, frameFormat, pointerSender));
   opened->openFramebuffer(number);
   return opened;
 }
 
 X11Screen::X11Screen(xcb_connection_t* connection, const xcb_screen_t& screen, GstVideoFormat format, int bitsPerPixel,
-                     int framerateFps, const std::string& frameFormat)
+                     int framerateFps, const std::string& frameFormat, PointerSender& pointerSender)
     : connection_(connection), root_(screen.root), format_(format), bitsPerPixel_(bitsPerPixel),
       widthPx_(screen.width_in_pixels), heightPx_(screen.height_in_pixels), damage_(connection, screen.root),
-      converter_(framerateFps, frameFormat) {
+      converter_(framerateFps, frameFormat), pointerSender_(pointerSender) {
   const uint32_t mask = XCB_EVENT_MASK_STRUCTURE_NOTIFY;  // tells when the screen changes its size
   xcb_change_window_attributes(connection_, root_, XCB_CW_EVENT_MASK, &mask);
   openExtensions();
@@ -211,7 +212,9 @@ void X11Screen::readEvents() {
 
 bool X11Screen::isPointerChanged() {
   const auto pointer = askForPointer();
-  return pointer != nullptr && (pointer->place() != pointerAt_ || pointer->shape != pointerShape_);
+  if (pointer == nullptr)
+    return pointerSender_.isBehind() || pointerSender_.arePagesDrawing();
+  return pointerSender_.isBehind() || pointer->place() != pointerAt_ || pointer->shape != pointerShape_;
 }
 
 MallocPtr<X11Screen::PointerReply> X11Screen::askForPointer() {
@@ -253,13 +256,16 @@ std::optional<ScreenPixels> X11Screen::readPixels() {
   return std::nullopt;
 }
 
-/// Remembers the pointer as that of the last picture.
+/// Remembers the pointer as that of the last picture. Nothing while pages draw it.
 std::optional<ScreenOverlay> X11Screen::drawPointer(const PointerReply* pointer) {
-  if (pointer == nullptr)
+  if (pointer == nullptr) {
+    pointerSender_.update({}, area(), monotonicNs());
     return std::nullopt;
+  }
   pointerAt_ = pointer->place();
   pointerShape_ = pointer->shape;
-  return pointer->overlay();
+  pointerSender_.update({pointer->overlay(), pointer->hotX, pointer->hotY}, area(), monotonicNs());
+  return pointerSender_.arePagesDrawing() ? std::nullopt : std::optional(pointer->overlay());
 }
 
 bool X11Screen::takesDirectFrames() const {

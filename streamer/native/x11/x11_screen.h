@@ -5,6 +5,7 @@
 #include "capture/screen_converter.h"
 #include "native/base/error.h"
 #include "native/base/gst_ptr.h"
+#include "pointer_sender.h"
 #include "x11_damage.h"
 #include "x11_memory.h"
 #include "x11_requests.h"
@@ -20,8 +21,9 @@ namespace nestri {
 
 class X11Screen {
  public:
+  /// `pointerSender` must outlive the screen.
   static Result<std::unique_ptr<X11Screen>> open(const std::string& display, int framerateFps,
-                                                 const std::string& frameFormat);
+                                                 const std::string& frameFormat, PointerSender& pointerSender);
   ~X11Screen();
   X11Screen(const X11Screen&) = delete;
   X11Screen& operator=(const X11Screen&) = delete;
@@ -35,7 +37,7 @@ class X11Screen {
   bool takeDamage() { return std::exchange(hasDamage_, false); }
   /// Whether the screen shows a frame of which more parts are expected.
   [[nodiscard]] bool isIncomplete() const { return damage_.isIncomplete(); }
-  /// Whether the pointer has moved, or looks otherwise, since the last picture.
+  /// Whether the pointer has moved, or looks otherwise, since the last picture, or has yet to be sent.
   bool isPointerChanged();
   /// Captures only this part from now on. A change counts as a drawing.
   void setViewport(const std::optional<Viewport>& viewport);
@@ -63,7 +65,7 @@ class X11Screen {
   struct PointerReply;
 
   X11Screen(xcb_connection_t* connection, const xcb_screen_t& screen, GstVideoFormat format, int bitsPerPixel,
-            int framerateFps, const std::string& frameFormat);
+            int framerateFps, const std::string& frameFormat, PointerSender& pointerSender);
   void openExtensions();
   void openFramebuffer(int number);
   void readEvents();
@@ -95,6 +97,7 @@ class X11Screen {
   std::unique_ptr<X11Framebuffer> framebuffer_;
   std::unique_ptr<X11Copy> copy_;
   ScreenConverter converter_;
+  PointerSender& pointerSender_;
 };
 
 }  // namespace nestri

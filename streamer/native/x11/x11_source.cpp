@@ -29,8 +29,8 @@ X11Source::~X11Source() {
 }
 
 Result<void> X11Source::start() {
-  auto opened =
-      X11Screen::open(context_.options.source.display, context_.options.framerateFps, context_.options.encoder.format);
+  const SessionOptions& options = context_.options;
+  auto opened = X11Screen::open(options.source.display, options.framerateFps, options.encoder.format, pointerSender_);
   if (!opened)
     return std::unexpected(opened.error());
   screen_ = std::move(*opened);

@@ -32,6 +32,7 @@ class X11Source final : public Producer {
   void run();
 
   const ProducerContext context_;
+  PointerSender pointerSender_{context_.framing, context_.events};
   std::unique_ptr<X11Screen> screen_;
   std::unique_ptr<X11Direct> direct_;
   FrameFeed feed_;

@@ -4,7 +4,7 @@
 
 import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'
-import type { GamepadPlayer, LinkReport, Resolution } from '@nestri/protocol'
+import type { GamepadPlayer, LinkReport, PointerUpdate, Resolution } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
 import type { NativeLoopback } from './loopback.ts'
 import type { DirectOptions, Framing, NativeSource, SeatedPlayer } from './options.ts'
@@ -175,6 +175,7 @@ export type NativeEvent =
   /** A program in the room has copied text. */
   | { type: 'copied'; bytes: number }
   | { type: 'screen-clock'; refreshNs: number; laterUs: number }
+  | PointerUpdate
   /** Caps, frame rate or memory of a stage changed. */
   | { type: 'transition'; stage: string; before: string; after: string }
   | { type: 'uplink'; report: LinkReport }
@@ -195,6 +196,8 @@ export interface NativeSession {
   setWatched: (watched: boolean) => void
   /** Half the frames, each with twice the bits. */
   setHalved: (halved: boolean) => void
+  /** While it is on, the pointer of an X server comes as events, beginning with its image, and is left out of frames. */
+  sendPointer: (isOn: boolean) => void
   /** Skips frames for so long from now on. */
   pause: (ms: number) => void
   /** Takes effect at the next frame, on the same connection. */

@@ -32,6 +32,7 @@ export interface EncoderBackend extends AsyncDisposable {
   second: () => Pick<SecondEncoder, 'set' | 'pause'>
   setWatched: (watched: boolean) => void
   setHalved: (halved: boolean) => void
+  sendPointer: (isOn: boolean) => void
   setFraming: (framing: CommandOf<'framing'>['framing']) => void
   requestKeyFrame: (reason: 'join' | 'request' | 'drop') => void
   input: (viewer: string, message: Uint8Array) => void

@@ -3,7 +3,7 @@
 // are inferred from the schemas.
 
 import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
-import { encoderInfo, linkReport, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
+import { encoderInfo, linkReport, MAX_INPUT_BYTES, pointerUpdate, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
 import { loopbackStep, patternStep } from '../addon/loopback.ts'
 import { captureSource, directOptions, frameSize, framing, seatedPlayer } from '../addon/options.ts'
@@ -96,6 +96,8 @@ const command = v.variant('type', [
   v.object({ type: v.literal('watched'), id, watched: v.boolean() }),
   /** Half the frames, each with twice the bits, for a player who prefers sharpness. */
   v.object({ type: v.literal('halved'), id, halved: v.boolean() }),
+  /** While it is on, the pointer of an X server comes as `pointer` events, and is left out of the video. */
+  v.object({ type: v.literal('send-pointer'), id, on: v.boolean() }),
   /** Until this is sent, the whole desktop is streamed at the size of the session request. */
   v.object({ type: v.literal('framing'), id, framing }),
   v.object({ type: v.literal('keyframe'), id, reason: v.picklist(['join', 'request', 'drop']) }),
@@ -217,6 +219,7 @@ const event = v.variant('type', [
   /** The size of a player's window as the player reports it, unchecked. */
   v.object({ type: v.literal('player-screen'), viewer: name, screen: frameSize }),
   v.object({ type: v.literal('screen-clock'), refreshNs: v.number(), laterUs: v.number() }),
+  pointerUpdate,
   /** The session cannot go on, and the process ends. `encoder` = the candidate that failed, or empty. */
   v.object({ type: v.literal('error'), code: name, message: longText, encoder: name }),
 ])

@@ -185,6 +185,10 @@ export class GstreamerBackend implements EncoderBackend {
     if (this.#running !== undefined) this.#running.isHalved = halved
   }
 
+  sendPointer(isOn: boolean): void {
+    this.#session().sendPointer(isOn)
+  }
+
   setFraming(framing: CommandOf<'framing'>['framing']): void {
     const { session, candidate } = this.#running ?? notStarted()
     session.setFraming({ ...framing, size: fitSize(candidate, framing.size) })
@@ -229,8 +233,7 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   async restartEncoder(overlap: boolean): Promise<void> {
-    const running = this.#running
-    if (running === undefined) notStarted()
+    const running = this.#running ?? notStarted()
     running.connected = false
     running.overlaps = overlap
     running.rest.wake()
@@ -246,8 +249,7 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   stats(): StreamStats {
-    if (this.#running === undefined) notStarted()
-    return this.#running.stats
+    return this.#running?.stats ?? notStarted()
   }
 
   directState(): DirectState {
@@ -263,27 +265,25 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   #session(): NativeSession {
-    if (this.#running === undefined) notStarted()
-    return this.#running.session
+    return this.#running?.session ?? notStarted()
   }
 
   #onNative(event: NativeEvent): void {
     const { emit } = this.#events
     switch (event.type) {
       case 'offer':
-        return emit({ type: 'offer', sdp: event.sdp })
+      case 'input-ready':
+      case 'screen-clock':
+      case 'pointer':
+        return emit(event)
       case 'connection':
         return this.#onConnection(event.state)
       case 'first-frame':
         return emit({ type: 'log', level: 'info', message: 'the first frame came out of the encoder' })
       case 'copied':
         return emit({ type: 'log', level: 'debug', message: `a program copied text of ${event.bytes} bytes` })
-      case 'input-ready':
-        return emit({ type: 'input-ready', streamId: event.streamId })
       case 'uplink':
         return this.#reports.take(event.report, performance.now()).forEach((report) => emit({ type: 'uplink', report }))
-      case 'screen-clock':
-        return emit(event)
       case 'transition':
         return emit({ type: 'video-transition', stage: event.stage, before: event.before, after: event.after })
       case 'warning':

@@ -38,6 +38,8 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return backend.setWatched(command.watched)
     case 'halved':
       return backend.setHalved(command.halved)
+    case 'send-pointer':
+      return backend.sendPointer(command.on)
     case 'framing':
       return backend.setFraming(command.framing)
     case 'keyframe':

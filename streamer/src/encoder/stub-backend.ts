@@ -32,6 +32,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     second: notStarted,
     setWatched: notStarted,
     setHalved: notStarted,
+    sendPointer: notStarted,
     setFraming: notStarted,
     requestKeyFrame: notStarted,
     input: notStarted,

@@ -18,14 +18,16 @@ export interface EncoderOverrides {
   readonly keyboardLayout?: string | undefined
   /** Whether the player wants half the frames, and those sharper. */
   readonly halved: boolean
+  /** Whether the relay wants the pointer in messages instead of the video. */
+  readonly sendsPointer: boolean
 }
 
 /** What an encoder does that was told nothing. */
-export const NO_OVERRIDES: EncoderOverrides = { watched: true, seats: [], halved: false }
+export const NO_OVERRIDES: EncoderOverrides = { watched: true, seats: [], halved: false, sendsPointer: false }
 
 /** The commands that take an encoder from some orders to others. */
 export function commandsFor(overrides: EncoderOverrides, before: EncoderOverrides = NO_OVERRIDES): CommandBody[] {
-  const { watched, seats, halved, keyboardLayout: layout } = overrides
+  const { watched, seats, halved, sendsPointer, keyboardLayout: layout } = overrides
   const commands: CommandBody[] = []
   if (watched !== before.watched) commands.push({ type: 'watched', watched })
   const [viewers, players] = [withoutKeys(seats), playersIn(seats)]
@@ -34,6 +36,7 @@ export function commandsFor(overrides: EncoderOverrides, before: EncoderOverride
     commands.push({ type: 'seats', players })
   if (layout !== undefined && layout !== before.keyboardLayout) commands.push({ type: 'keyboard-layout', layout })
   if (halved !== before.halved) commands.push({ type: 'halved', halved })
+  if (sendsPointer !== before.sendsPointer) commands.push({ type: 'send-pointer', on: sendsPointer })
   return commands
 }
 

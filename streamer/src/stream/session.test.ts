@@ -303,6 +303,19 @@ test('the encoder hears whether anybody looks, also one that starts later, and a
   assert.deepEqual(effects[0], { kind: 'command', body: { type: 'watched', watched: true } })
 })
 
+test('the pointer is sent only to the relay that has asked for it, also by a new encoder process', () => {
+  const asked = relay({ type: 'send-pointer', on: true })
+  const moved: SessionEvent = { type: 'encoder-event', event: { type: 'pointer' } }
+  assert.deepEqual(reported(run(...STREAMING, asked).effects), ['command send-pointer'])
+  assert.deepEqual(reported(run(...STREAMING, asked, moved).effects), ['send pointer'])
+  assert.ok(reported(run(ADMITTED, asked, STARTED).effects).includes('command send-pointer'))
+  assert.deepEqual(run(...STREAMING, asked, ADMITTED).effects[0], {
+    kind: 'command',
+    body: { type: 'send-pointer', on: false },
+  })
+  assert.deepEqual(run(...STREAMING, asked, ADMITTED, moved).effects, [])
+})
+
 test('zero copy gets no second chance after a crash or a stall, and its encoder is not blamed', () => {
   const onCard = (copies: string[]): SessionEvent => ({
     type: 'encoder-started',

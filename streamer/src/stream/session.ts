@@ -160,6 +160,12 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
         return onEncoderGone(state, { reason, crashed: false, code: 'ERR_VIDEO_STALL' })
       return { state, effects: [{ kind: 'send', message: { type: 'interrupted', reason, stalled: true } }] }
     }
+    case 'pointer':
+      // The event may have crossed a move to a relay that would refuse it.
+      return {
+        state,
+        effects: state.admitted && state.overrides.sendsPointer ? [{ kind: 'send', message: event }] : [],
+      }
     case 'error':
       return { state: withoutFailed(state, event), effects: [] }
     case 'status':
@@ -243,7 +249,7 @@ function onConnection(state: RunningState, connection: Extract<EncoderEvent, { t
 function onAdmitted(state: RunningState): Step {
   const { media } = state
   // A relay that never says whether anybody looks is taken to have viewers.
-  const { state: awake, effects: wakes } = applyOverrides(state, { watched: true })
+  const { state: awake, effects: wakes } = applyOverrides(state, { watched: true, sendsPointer: false })
   const admitted: RunningState = { ...awake, admitted: true, holders: {} }
   // Admitted without having lost a relay: another one has taken the room over, and the old one still shows it.
   const overlap = state.admitted && media.kind === 'connected'
@@ -272,6 +278,8 @@ function onRelayMessage(state: RunningState, message: RelayToRunner): Step {
       return onTarget(state, message)
     case 'watched':
       return applyOverrides(state, { watched: message.watched })
+    case 'send-pointer':
+      return applyOverrides(state, { sendsPointer: message.on })
     case 'input-stream': {
       const { viewer, channel, streamId } = message
       return toEncoder(state, { type: 'input-stream', viewer, channel, streamId })

@@ -232,13 +232,15 @@ export class StreamHost implements AsyncDisposable {
   #sendStats(stats: StreamStats): void {
     this.#stats = stats
     const game = this.#game === undefined ? {} : { game: gameAt(this.#game, performance.now()) }
-    const follows = {
+    const encoder = this.#state.kind === 'running' ? this.#state.encoder : undefined
+    const abilities = {
       ...(this.#follower !== undefined && { followsPlayer: true }),
       ...(this.#options.config.gameClock?.canFollow && { followsScreen: true }),
+      ...(encoder?.kind === 'up' && encoder.info.capture === 'x11' && { sendsPointer: true }),
     }
     this.#link.send({
       type: 'stats',
-      stats: { ...stats, ...game, ...follows },
+      stats: { ...stats, ...game, ...abilities },
       ...(this.#health && { health: this.#health }),
     })
   }
@@ -348,6 +350,7 @@ export class StreamHost implements AsyncDisposable {
       case 'stats':
       case 'status':
       case 'offer':
+      case 'pointer':
         break
     }
   }
