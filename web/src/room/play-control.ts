@@ -2,11 +2,12 @@
 // Decides whether the page sends input now, and captures or releases mouse and keyboard. The relay enforces seats; the
 // page only avoids sending input that would be discarded.
 
-import type { InputEvent } from '@nestri/protocol'
+import type { InputEvent, RelayToViewer, ViewerMessage } from '@nestri/protocol'
 import { GamepadNotice } from '@nestri/viewer'
 import { isTv } from '../shared/browser-needs.ts'
 import { el } from '../shared/dom.ts'
 import { GamepadControl, type SeatOptions } from './gamepad-control.ts'
+import { DrawnPointer } from './input/drawn-pointer.ts'
 import { type KeyLabels, watchKeyLabels } from './input/key-labels.ts'
 import { InputCapture, type ReleaseReason } from './input/input-capture.ts'
 import { type Clock, InputSender } from './input/input-sender.ts'
@@ -36,6 +37,7 @@ export interface PlayControlOptions extends SeatOptions {
   stage: HTMLElement
   video: () => HTMLVideoElement | undefined
   send: (channel: 'input' | 'motion', bytes: Uint8Array<ArrayBuffer>) => boolean
+  sendMessage: (message: ViewerMessage) => boolean
   onSent: (seq: number, atMs: number, event: InputEvent) => void
   onShortcut: (letter: string) => boolean
   onMenu: OpenMenu
@@ -69,10 +71,11 @@ export class PlayControl {
   readonly gamepads: GamepadControl
   readonly labels: KeyLabels
   readonly text: TextBox
-  readonly gamepadNotice: GamepadNotice = new GamepadNotice((text) => this.#options.onNote(text))
+  readonly #gamepadNotice: GamepadNotice = new GamepadNotice((text) => this.#options.onNote(text))
   readonly screen: ScreenReporter
   readonly #options: PlayControlOptions
   readonly #capture: InputCapture
+  readonly #pointer: DrawnPointer
   /** Opens the menu while a free mouse or a finger plays, and the top bar is hidden. */
   readonly #grip: HTMLElement = el('button', {
     class: 'grip',
@@ -90,10 +93,14 @@ export class PlayControl {
   constructor(options: PlayControlOptions) {
     this.#options = options
     this.#mouseMode = isConsole(options.visit?.system) || remembered(MOUSE_MODE_KEY) === 'free' ? 'free' : 'captured'
+    this.#pointer = this.#makePointer(options)
     this.sender = new InputSender({
       clock,
       send: (channel, bytes) => options.permission() === 'yes' && options.send(channel, bytes),
-      onSent: options.onSent,
+      onSent: (seq, atMs, event) => {
+        this.#pointer.onInput(event)
+        options.onSent(seq, atMs, event)
+      },
     })
     this.screen = new ScreenReporter(options.page, options.stage, this.sender)
     this.labels = watchKeyLabels(options.signal)
@@ -117,6 +124,7 @@ export class PlayControl {
       video: options.video,
       onReleased: (why) => this.#onReleased(why),
       locks: () => this.mouseMode === 'captured',
+      hasPointerLeft: (place) => this.#pointer.hasLeft(place),
       speed: () => this.#mouseSpeed,
       clock,
       touchMode: () => this.touchMode ?? 'direct',
@@ -132,6 +140,13 @@ export class PlayControl {
       if (!this.#capture.engaged || !this.#holdsPointer()) this.play()
     })
     this.#watchPage(options)
+  }
+
+  #makePointer({ signal, stage, video, permission, hasKeys, visit, sendMessage }: PlayControlOptions): DrawnPointer {
+    // A console has no pointer to draw.
+    const isFree = (): boolean =>
+      this.mouseMode === 'free' && permission() !== 'no' && hasKeys() && !isConsole(visit?.system)
+    return new DrawnPointer({ signal, stage, video, isFree, isEngaged: () => this.engaged, send: sendMessage })
   }
 
   #watchPage({ signal, onChange }: PlayControlOptions): void {
@@ -177,6 +192,14 @@ export class PlayControl {
   /** Undefined where the browser has no full screen for pages. */
   get fullscreen(): boolean | undefined {
     return canFullscreen() || canFillScreen(this.#options.video()) ? isFullscreen() : undefined
+  }
+
+  /** Follows what the relay says. `viewer` is this page's id. */
+  onMessage(message: RelayToViewer, viewer: string | undefined): void {
+    this.#pointer.onMessage(message)
+    if (message.type !== 'room-stats') return
+    this.#gamepadNotice.update(message.stats, viewer)
+    if (message.stats !== null) this.screen.setWanted(message.stats.followsPlayer === true)
   }
 
   /** A person wants to play: takes mouse and keyboard now, or as soon as the seat is given. Needs a gesture. */

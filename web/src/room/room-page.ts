@@ -147,6 +147,7 @@ export class RoomPage {
 
   #onMessage(message: RelayToViewer): void {
     for (const part of [this.settings, this.#player, this.#media, this.emulator, this.reports]) part.onMessage(message)
+    this.control.onMessage(message, this.seats.viewer)
     switch (message.type) {
       case 'welcome':
         this.room = this.visit?.title ?? message.room
@@ -170,8 +171,6 @@ export class RoomPage {
         this.view.setHomeLow(message.stats?.game?.isHomeLow === true)
         this.seats.stats = message.stats ?? this.seats.stats
         this.#stats.setRoom(message)
-        this.control.gamepadNotice.update(message.stats, this.seats.viewer)
-        if (message.stats !== null) this.control.screen.setWanted(message.stats.followsPlayer === true)
         break
       default:
         return
@@ -380,6 +379,7 @@ export class RoomPage {
       hasKeys: () => this.seats.offer.hasKeys && !this.#isGamepad,
       player: () => this.seats.roster.own[0],
       send: (channel, bytes) => this.#media.inputConnection?.send(channel, bytes) ?? false,
+      sendMessage: (message) => this.#signal.send(message),
       onSent: (seq, atMs, event) => {
         this.#stats.join.addInput(seq, atMs)
         this.sound.onInput()

@@ -23,3 +23,12 @@ export function shownSize({ videoWidth, videoHeight, style }: HTMLVideoElement):
     height: Math.max(videoHeight, Math.round(videoWidth / shape)),
   }
 }
+
+/** Where the frames lie in the window, without the element's bars. */
+export function pictureBox(video: HTMLVideoElement): { left: number; top: number; width: number; height: number } {
+  const box = video.getBoundingClientRect()
+  const shown = shownSize(video)
+  const scale = Math.min(box.width / shown.width, box.height / shown.height)
+  const [width, height] = [shown.width * scale, shown.height * scale]
+  return { left: box.left + (box.width - width) / 2, top: box.top + (box.height - height) / 2, width, height }
+}

@@ -2,7 +2,7 @@
 // Captures keyboard, mouse and touch events on the stage and passes evdev codes to the sender. It releases all input
 // whenever the page could miss a release event. The caller decides whether input is allowed.
 
-import { shownSize } from '../../shared/video-layout.ts'
+import { pictureBox } from '../../shared/video-layout.ts'
 import { Keyboard } from './input-capture-keyboard.ts'
 import type { Clock, InputSender } from './input-sender.ts'
 import type { KeyLabels } from './key-labels.ts'
@@ -23,6 +23,8 @@ export interface InputCaptureOptions {
   onReleased: (why: ReleaseReason) => void
   /** Whether the mouse plays by pointer lock, so that its loss ends the capture. */
   locks: () => boolean
+  /** Whether the room's pointer has gone elsewhere while the mouse rested at this place of the picture. */
+  hasPointerLeft: (place: { x: number; y: number }) => boolean
   /** Factor of a captured mouse's movement. */
   speed: () => number
   clock: Clock
@@ -293,13 +295,10 @@ export class InputCapture {
   #moveTo(event: Pick<MouseEvent, 'clientX' | 'clientY' | 'timeStamp'>): void {
     const video = this.#options.video()
     if (video === undefined || video.videoWidth === 0) return
-    const box = video.getBoundingClientRect()
-    const shown = shownSize(video)
-    const scale = Math.min(box.width / shown.width, box.height / shown.height)
-    const [width, height] = [shown.width * scale, shown.height * scale]
-    const x = (event.clientX - box.left - (box.width - width) / 2) / width
-    const y = (event.clientY - box.top - (box.height - height) / 2) / height
-    this.#options.sender.moveTo(x, y, event.timeStamp)
+    const { left, top, width, height } = pictureBox(video)
+    const [x, y] = [(event.clientX - left) / width, (event.clientY - top) / height]
+    if (this.#options.hasPointerLeft({ x, y })) this.#options.sender.forgetPosition()
+    else this.#options.sender.moveTo(x, y, event.timeStamp)
   }
 
   #wheel(event: WheelEvent): void {

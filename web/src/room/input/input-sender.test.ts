@@ -71,6 +71,17 @@ test('a key goes over the ordered channel once, repeats are left out', () => {
   ])
 })
 
+test('a press does not bring back a pointer that the room has moved away', () => {
+  const desk = new Desk()
+  desk.sender.moveTo(0.5, 0.5)
+  desk.sender.forgetPosition()
+  desk.sender.button(272, true)
+  assert.deepEqual(
+    desk.sent.map(({ channel, type }) => `${channel} ${type}`),
+    ['motion absolute', 'input button'],
+  )
+})
+
 test('what is held is repeated every 250 ms until it is let go', () => {
   const desk = new Desk()
   desk.sender.key(17, true)

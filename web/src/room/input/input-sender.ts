@@ -118,6 +118,11 @@ export class InputSender {
     this.#flushSoon()
   }
 
+  /** The room has moved the pointer from the last position: the next press acts where it is now. */
+  forgetPosition(): void {
+    this.#position = undefined
+  }
+
   /** Types a text of any length and script. */
   text(text: string): void {
     const nowMs = this.#options.clock.nowMs()
