@@ -5,7 +5,6 @@
 // room for each wish.
 
 import type { Game } from '../backend.ts'
-import { noteDepartures } from './departures.ts'
 import type { Accounts, Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
@@ -13,7 +12,7 @@ import { editOf } from './games.ts'
 import { followPlayers } from './group.ts'
 import { abandonedAtMs, followFirstVideo, followWanted, isInstaller, triesInVain, untouchedAtMs } from './idle.ts'
 import { count, countedUntilMs, leftMs } from './minutes.ts'
-import { closeParties } from './party.ts'
+import { closeParties, noteOwnerAway } from './party.ts'
 import { followPause, isAbsent, pauseLimitMs } from './pauses.ts'
 import { homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
@@ -22,7 +21,7 @@ import { applyVideoRules } from './session-video.ts'
 import { endSession, maxSessions, requeueTesters, startUnattended, waitsForGpu } from './sessions.ts'
 import { closeTestLinks, countTest, isOpen, linkOf, ownerOf, runningTestObstacle } from './test-links.ts'
 import { followGpu } from './usage.ts'
-import { dropStaleVisitors, everybodyOf, isOwnerHere } from './visitors.ts'
+import { dropStaleVisitors } from './visitors.ts'
 
 /** A session fails if its room has not appeared this long after its start. */
 const ROOM_CREATION_TIMEOUT_MS = 2 * MINUTE_MS
@@ -117,8 +116,7 @@ function updateSession(state: State, owner: Person, session: Session, facts: Fac
   const isLimited = Number.isFinite(maxLengthMs) && !isInstaller(session, facts)
   session.seconds = isLimited ? Math.max(minSeconds, Math.ceil(maxLengthMs / 1_000)) : 0
   if (session.startedAt !== undefined) countTest(state.accounts, session, facts)
-  const guests = everybodyOf(session).filter(({ guest }) => guest !== undefined)
-  if (guests.length > 0 && !isOwnerHere(session, facts)) noteDepartures(state.play, session, guests, 'idle')
+  noteOwnerAway(state.play, session, facts)
   dropStaleVisitors(state.accounts, session, facts)
   followPlayers(session, facts)
   followWanted(state, session, facts)

@@ -6,9 +6,10 @@ import { NestriError } from '@nestri/protocol'
 import { MAX_GUEST_NAME_CHARS, PARTY_DAYS } from '@nestri/protocol/library'
 import type { CommandBody, CommandResult, Named } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
+import { noteDepartures } from './departures.ts'
 import { deviceId } from './devices.ts'
 import type { Caller } from './devices.ts'
-import type { Accounts, Person, Session, State } from './documents.ts'
+import type { Accounts, Person, Play, Session, State } from './documents.ts'
 import { DAY_MS, newPassId, newSecret, refusal } from './facts.ts'
 import type { Facts } from './facts.ts'
 import { maySee } from './people.ts'
@@ -58,6 +59,12 @@ export function closeParties({ people }: Accounts, { nowMs, isClockSettled }: Fa
     const isFinal = isClockSettled || nowMs < (person.party?.until ?? 0)
     if (person.party !== undefined && isFinal && !openParty(person, nowMs)) delete person.party
   }
+}
+
+/** Notes the reason for the guests whom `dropStaleVisitors` is about to drop because the owner is away. */
+export function noteOwnerAway(play: Play, session: Session, facts: Facts): void {
+  const guests = everybodyOf(session).filter(({ guest }) => guest !== undefined)
+  if (guests.length > 0 && !isOwnerHere(session, facts)) noteDepartures(play, session, guests, 'idle')
 }
 
 /**

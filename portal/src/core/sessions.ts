@@ -152,14 +152,18 @@ export function endSession({ accounts, play }: State, session: Session, end: End
   if (session.startedAt !== undefined) play.closing.push({ person, room, usesHostHome, ...(test && { test }) })
   play.sessions = play.sessions.filter((other) => other.room !== room)
   play.queue = play.queue.filter((other) => other.room !== room)
-  const following = next === undefined ? [] : everybodyOf(next).map(({ id }) => id)
-  const leaving = everybodyOf(session).filter(({ id }) => !following.includes(id))
-  noteDepartures(play, session, leaving, next === undefined ? end.reason : 'left-behind')
+  noteVisitorsOut(play, session, end, next)
   const detail = detailFor(owner, end)
   if (end.reason !== 'left' && test === undefined)
     play.ended = [...play.ended, { person, title, reason: end.reason, ...detail }].slice(-MAX_ENDED)
   const ofTest = progress && { test: { ...progress, end: how } }
   facts.report({ ...end, type: 'end', person, game, usage: usageOf(session, endMs, ofTest?.test), ...ofTest })
+}
+
+function noteVisitorsOut(play: Play, session: Session, { reason }: End, next: Session | undefined): void {
+  const following = next === undefined ? [] : everybodyOf(next).map(({ id }) => id)
+  const leaving = everybodyOf(session).filter(({ id }) => !following.includes(id))
+  noteDepartures(play, session, leaving, next === undefined ? reason : 'left-behind')
 }
 
 function detailFor(owner: Person | undefined, { detail, isMaintenance }: End): { detail?: string } {

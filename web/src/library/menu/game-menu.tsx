@@ -101,7 +101,7 @@ export function GameMenu({ title, page, menu, extras }: GameMenuProps): VNode {
       {menu.at === 'first' && (
         <Dialog look="rail" title={title} onClose={menu.close}>
           {extras.subtitle !== undefined && <bdi class="subtitle">{extras.subtitle}</bdi>}
-          {[...(extras.questions ?? []), ...(page?.seats.questions ?? [])].map((question) => (
+          {questionsOf(extras, page).map((question) => (
             <Asked key={question.title} question={question} />
           ))}
           <nav class="entries" aria-label="Menu">
@@ -157,6 +157,10 @@ function Asked({ question }: { question: Question }): VNode {
       <Answers question={question} />
     </div>
   )
+}
+
+function questionsOf({ questions = [] }: MenuExtras, page: RoomPage | undefined): Question[] {
+  return [...questions, ...(page?.seats.questions ?? [])]
 }
 
 function playsAlone({ seats }: RoomPage): boolean {

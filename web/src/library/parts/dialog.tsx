@@ -26,30 +26,31 @@ function firstControl(dialog: HTMLDialogElement): HTMLElement | undefined {
   return FIRST_CONTROLS.flatMap((selector) => dialog.querySelector<HTMLElement>(selector) ?? [])[0]
 }
 
+/** Returns the function that closes it. */
+function open(dialog: HTMLDialogElement, startsAtTop: boolean): () => void {
+  pageHistory.catchBack()
+  dialog.showModal()
+  firstControl(dialog)?.focus()
+  if (startsAtTop) dialog.scrollTop = 0
+  // An update may remove the control that has the focus, and a remote would then have nowhere to start.
+  const observer = new MutationObserver(() => {
+    if (topDialog() === dialog && document.activeElement === document.body)
+      (firstControl(dialog) ?? dialog.querySelector('button'))?.focus({ preventScroll: true })
+  })
+  observer.observe(dialog, { childList: true, subtree: true })
+  return () => {
+    observer.disconnect()
+    dialog.close()
+  }
+}
+
 export function Dialog({ title, look, onClose, onResume = onClose, children }: DialogProps): VNode {
   const ref = useRef<HTMLDialogElement>(null)
   const noticeRef = useRef<HTMLParagraphElement>(null)
   const id = useId()
   const [earlierNotice] = useState(store.notice)
-  useLayoutEffect(() => {
-    const dialog = ref.current
-    if (dialog === null) return undefined
-    pageHistory.catchBack()
-    dialog.showModal()
-    firstControl(dialog)?.focus()
-    // A pane is a list of controls. Other dialogs begin with a text that has to be read first.
-    if (look !== 'pane') dialog.scrollTop = 0
-    // An update may remove the control that has the focus, and a remote would then have nowhere to start.
-    const observer = new MutationObserver(() => {
-      if (topDialog() === dialog && document.activeElement === document.body)
-        (firstControl(dialog) ?? dialog.querySelector('button'))?.focus({ preventScroll: true })
-    })
-    observer.observe(dialog, { childList: true, subtree: true })
-    return () => {
-      observer.disconnect()
-      dialog.close()
-    }
-  }, [])
+  // A pane is a list of controls. Other dialogs begin with a text that has to be read first.
+  useLayoutEffect(() => (ref.current === null ? undefined : open(ref.current, look !== 'pane')), [])
   const notice = store.notice === earlierNotice ? '' : store.notice
   // A dialog that fills a small screen would hide it below its edge.
   useLayoutEffect(() => {

@@ -36,7 +36,6 @@ interface StreamProps
 
 export function Stream(props: StreamProps): VNode {
   const { getPass, questions, extras, mode, hasDialog = false, isCovered = false, onLeave, onMenu, ...handlers } = props
-  const requests = openRequests()
   const [attempt, setAttempt] = useState(0)
   const [page, setPage] = useState<RoomPage>()
   const { value, problem } = useAnswer(getPass, `${attempt} ${mode} ${chosenLayout()}`)
@@ -64,16 +63,13 @@ export function Stream(props: StreamProps): VNode {
     }
   }, [pass])
   useEffect(() => (menu.at === undefined ? undefined : onMenu?.()), [menu.at === undefined])
-  useEffect(() => {
-    if (page !== undefined) page.view.request = menu.at === 'first' ? undefined : requests[0]
-    page?.ask(menu.at === 'first' ? undefined : questions[0])
-  })
+  useEffect(() => askBesideGame(page, menu.at !== 'first', questions))
   useEffect(() => {
     if (store.notice !== '' && !isCovered) page?.view.notice.show(store.notice)
   }, [store.notice, isCovered, page])
   const waiting = isCovered ? <div /> : <Refused title="You cannot join this session" problem={problem} />
   const usual = {
-    questions: [...questions, ...requests],
+    questions: [...questions, ...openRequests()],
     quality: <QualityButton />,
     controls: mode === undefined && <KeyboardPicker />,
   }
@@ -85,4 +81,10 @@ export function Stream(props: StreamProps): VNode {
       )}
     </>
   )
+}
+
+function askBesideGame(page: RoomPage | undefined, isShown: boolean, [question]: readonly Question[]): void {
+  if (page === undefined) return
+  page.view.request = isShown ? openRequests()[0] : undefined
+  page.ask(isShown ? question : undefined)
 }

@@ -25,9 +25,7 @@ export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNo
     if (notice !== undefined) notify(notice)
   }, [notice])
   const reason = useDeparture(friend)
-  if (friend?.access === undefined && friend?.request === 'asked') return <NextGame title="" outside="asking" />
-  if (friend?.isExcluded && friend.request === undefined) return <NextGame title="" outside="excluded" />
-  if (friend?.access === undefined) return <Over hasEnded={friend === undefined} notice={reason ?? notice} />
+  if (friend?.access === undefined) return <Outside friend={friend} notice={reason ?? notice} />
   if (friend.isWaiting) return <NextGame title={findGame(friend.game)?.title ?? 'The next game'} />
   return (
     <Visit
@@ -54,9 +52,11 @@ function useDeparture(friend: FriendView | undefined): string | undefined {
   return friend === undefined && wasOffline ? DEPARTURE_TEXTS.offline : undefined
 }
 
-function Over({ hasEnded, notice }: { hasEnded: boolean; notice: string | undefined }): VNode {
+function Outside({ friend, notice }: { friend: FriendView | undefined; notice: string | undefined }): VNode {
   const { closed } = store.state ?? {}
-  if (hasEnded && closed !== undefined) return <Closed message={closed.message} />
+  if (friend?.request === 'asked') return <NextGame title="" outside="asking" />
+  if (friend?.isExcluded && friend.request === undefined) return <NextGame title="" outside="excluded" />
+  if (friend === undefined && closed !== undefined) return <Closed message={closed.message} />
   return (
     <Refused title="This session is over for you" problem={notice ?? 'It has ended, or its owner has closed it.'} />
   )
