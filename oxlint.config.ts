@@ -139,6 +139,8 @@ export default defineConfig({
       files: [files],
       rules: { 'no-restricted-imports': allowOnly(ours, others) },
     })),
+    // Viewers without a WebRTC path get their media from JavaScript (ADR 74).
+    { files: ['relay/src/sfu/{media-taps,socket-media}.ts'], rules: { 'no-restricted-properties': 'off' } },
     { files: ['**/config.ts', 'scripts/**', 'cli/bin/**'], rules: { 'node/no-process-env': 'off' } },
     {
       files: EXEMPT.filter((file) => /^(scripts|images|cli)\/.*\.mjs$/.test(file)),

@@ -134,6 +134,12 @@ const ROOMS: DashboardSpec = {
         queries: { '{{pod}}': `sum by (pod) (${relay('viewers')})` },
       },
       {
+        title: 'Viewers on WebSockets',
+        text: 'Viewers whom WebRTC does not reach, so that they get video over their WebSocket. A relay takes 64.',
+        unit: 'short',
+        queries: { '{{pod}}': `sum by (pod) (${relay('socket_viewers')})` },
+      },
+      {
         title: 'Time to join',
         text: 'From opening the page’s connection to connected media. Players notice more than a second.',
         unit: 's',

@@ -27,7 +27,7 @@ function hasExpired({ linkExp }: ViewerGrant): boolean {
 export function assertMayAsk(grant: ViewerGrant, request: ViewerMessage['type']): void {
   if (request === 'wake' && hasExpired(grant)) throw new NestriError('ERR_TOKEN_EXPIRED')
   // The portal decides when a session runs and who is in it.
-  if (grant.pass !== undefined && !request.startsWith('seat-') && request !== 'emulator')
+  if (grant.pass !== undefined && !request.startsWith('seat-') && request !== 'emulator' && request !== 'draw-pointer')
     throw new NestriError('ERR_TOKEN_USE', { use: 'pass' })
 }
 

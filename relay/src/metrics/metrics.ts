@@ -40,6 +40,7 @@ export class RelayMetrics {
   readonly #joins: Histogram
   readonly #rooms: Gauge<'state'>
   readonly #viewers: Gauge<'role'>
+  readonly #socketViewers: Gauge
   readonly #draining: Gauge
   readonly #roundTrip: Histogram
   readonly #jitter: Histogram<'direction'>
@@ -81,6 +82,10 @@ export class RelayMetrics {
     )
     this.#rooms = declare.gauge('rooms', 'Rooms on this relay, by state', 'state')
     this.#viewers = declare.gauge('viewers', 'Viewers connected to this relay, by role', 'role')
+    this.#socketViewers = declare.gauge(
+      'socket_viewers',
+      'Viewers who get video over their WebSocket instead of WebRTC',
+    )
     this.#draining = declare.gauge('draining', 'Whether the relay drains and admits nobody new: 1 yes, 0 no')
     this.#roundTrip = declare.histogram(
       'viewer_round_trip_seconds',
@@ -185,6 +190,7 @@ export class RelayMetrics {
     const { players, spectators } = rooms.viewers
     this.#viewers.set({ role: 'player' }, players)
     this.#viewers.set({ role: 'spectator' }, spectators)
+    this.#socketViewers.set(rooms.socketPlaces.count)
     const live = all.filter(({ life }) => life.phase.state === 'live')
     summarize(
       this.#target,

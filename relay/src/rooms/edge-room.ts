@@ -16,8 +16,8 @@ import { backoffMs, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { TokenSeat } from '../auth/admission.ts'
 import type { MeshHost } from '../mesh/contract.ts'
+import type { LineMedia, PlayerMedia } from '../sfu/player-media.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
-import type { ViewerMedia } from '../sfu/viewer-media.ts'
 import { DEFAULT_RANGE } from '../lines/bitrate-control.ts'
 import type { BitrateRange } from '../lines/bitrate-control.ts'
 import { ViewerLines } from '../lines/viewer-lines.ts'
@@ -44,7 +44,7 @@ interface Member {
   seat: number | undefined
   /** Place that it had on an earlier connection: the Unix second says when. */
   claim: TokenSeat | null
-  media: ViewerMedia | undefined
+  media: PlayerMedia | undefined
 }
 
 /** The origin is asked again after so long: it may be back at once. */
@@ -156,11 +156,11 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.#link?.send({ type: 'decoders', viewer: viewer.id, decoders })
   }
 
-  addMedia(viewer: RoomViewer, media: ViewerMedia): void {
+  addMedia(viewer: RoomViewer, media: LineMedia & PlayerMedia): void {
     const member = this.#members.get(viewer.id)
     if (member === undefined) return
     if (viewer.traits?.inputOnly !== true) this.#lines.add(viewer, media)
-    if (!media.player) return
+    if (media.input === undefined) return
     member.media = media
     this.#linkInput(member)
   }

@@ -12,13 +12,29 @@ import type {
   Role,
   RunnerMessage,
   SeatAction,
+  SeatInfo,
   SeatTraits,
 } from '@nestri/protocol'
+import type { Logger } from '@nestri/runtime'
+import type { AccessList } from '../auth/access-list.ts'
 import type { Credentials } from '../auth/access-record.ts'
+import type { LineMedia, PlayerMedia } from '../sfu/player-media.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
-import type { ViewerMedia } from '../sfu/viewer-media.ts'
 import type { BitrateRange } from '../lines/bitrate-control.ts'
 import type { LineViewer } from '../lines/viewer-line.ts'
+
+/** What a room is made with. */
+export interface RoomOptions {
+  room: string
+  /** What the room shows on this relay; it outlives this object when the room goes to another relay. */
+  media: RoomMedia
+  /** Who sat where while another relay carried the room: their seats are kept for a while. Undefined = none did. */
+  seats: readonly SeatInfo[] | undefined
+  access: AccessList
+  log: Logger
+  /** Called after anything that `facts()` shows has changed. */
+  onChange: () => void
+}
 
 /** A viewer that joined. */
 export interface RoomViewer extends Credentials, LineViewer {
@@ -37,6 +53,8 @@ export interface RoomViewer extends Credentials, LineViewer {
   readonly edge?: RoomEdge
   /** Whether its media is connected, and has the room's video. Missing counts as yes. */
   hasVideo?: () => boolean
+  /** Whether its media travels on its WebSocket. */
+  isOnSocket?: () => boolean
   /** The player number that it was last told. */
   player?: () => number | undefined
   send: (message: RelayToViewer) => void
@@ -91,7 +109,7 @@ export interface ViewerRoom {
   /** @throws {NestriError} ERR_SEAT or ERR_REMOVE */
   moderate: (viewer: RoomViewer, request: Moderation) => void
   /** A viewer's transport is open: its line is measured, and a player's input may go to the runner. */
-  addMedia: (viewer: RoomViewer, media: ViewerMedia) => void
+  addMedia: (viewer: RoomViewer, media: LineMedia & PlayerMedia) => void
   capBitrate: (viewer: RoomViewer, cap: BitrateCap) => void
   setDecoders: (viewer: RoomViewer, decoders: Decoders) => void
   /** A viewer's connection ended. Its seat is free where it was closed, and kept for a while where it was lost. */

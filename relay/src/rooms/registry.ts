@@ -11,6 +11,7 @@ import type { Caller, ViewerGrant } from '../auth/admission.ts'
 import { isOfHome, isSession, isSessionOf } from '../auth/tokens.ts'
 import type { MediaWorkers } from '../sfu/media-workers.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
+import { SocketPlaces } from '../socket/socket-places.ts'
 import { EdgeRoom } from './edge-room.ts'
 import { countByRole } from './peers.ts'
 import type { RoomRunner, RoomViewer, RunnerTraits, ViewerRoom } from './peers.ts'
@@ -40,6 +41,7 @@ export interface RoomRegistryOptions {
 
 export class RoomRegistry implements Disposable {
   readonly access: AccessList
+  readonly socketPlaces: SocketPlaces = new SocketPlaces()
   readonly #options: RoomRegistryOptions
   readonly #unwatchAccess: () => void
   readonly #locations: RoomLocations
@@ -203,15 +205,18 @@ export class RoomRegistry implements Disposable {
   /** What `caller` may know: an operator the rooms of this relay and who was refused, others rooms of the whole mesh. */
   list(caller: Caller): RoomList {
     const joins = this.#joins.filter(({ room }) => isHost(caller, room))
-    const passesWithVideo = this.localRooms
+    const withVideo = this.localRooms
       .filter(({ name }) => isSession(name) && isHost(caller, name))
-      .flatMap(({ localViewers }) => localViewers.flatMap(({ link, hasVideo }) => (hasVideo?.() === false ? [] : link)))
+      .flatMap(({ localViewers }) => localViewers.filter(({ hasVideo }) => hasVideo?.() !== false))
+    const passesWithVideo = withVideo.flatMap(({ link }) => link)
+    const passesOnSocket = withVideo.flatMap(({ link, isOnSocket }) => (isOnSocket?.() === true ? link : []))
     const isOfHost = caller.kind === 'portal' || caller.kind === 'home' || caller.kind === 'operator'
     const list = {
       rooms: this.#status(caller),
       draining: this.#draining,
       ...(joins.length > 0 && { joins }),
       ...(isOfHost && { passesWithVideo }),
+      ...(passesOnSocket.length > 0 && { passesOnSocket }),
     }
     if (caller.kind !== 'operator') return { ...list, refusals: [] }
     const mesh = this.#locations.meshStatus()

@@ -3,7 +3,7 @@
 // it.
 
 import { MAX_LISTED_VIEWERS, MAX_REMOVALS, NestriError } from '@nestri/protocol'
-import type { EmulatorRequest, ListedViewer, Moderation } from '@nestri/protocol'
+import type { DrawPointer, EmulatorRequest, ListedViewer, Moderation } from '@nestri/protocol'
 import type { AccessList } from '../auth/access-list.ts'
 import type { RoomViewer } from './peers.ts'
 
@@ -20,7 +20,11 @@ export interface ModeratedRoom {
  * Carries out a request of the player in the first seat, and answers with the list of viewers.
  * @throws {NestriError} ERR_SEAT or ERR_REMOVE
  */
-export function moderate(room: ModeratedRoom, player: RoomViewer, request: Exclude<Moderation, EmulatorRequest>): void {
+export function moderate(
+  room: ModeratedRoom,
+  player: RoomViewer,
+  request: Exclude<Moderation, EmulatorRequest | DrawPointer>,
+): void {
   if (room.seatOf(player.id) !== 0) throw new NestriError('ERR_SEAT', { seat: 0 })
   if (request.type === 'remove-viewer') {
     const viewer = room.viewers.find(({ id }) => id === request.viewer)

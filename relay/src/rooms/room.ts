@@ -23,7 +23,6 @@ import { readIngestOffer } from '../sdp/runner-offer.ts'
 import type { Ingest } from '../sfu/ingest.ts'
 import type { LineMedia, PlayerMedia } from '../sfu/player-media.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
-import { askEmulator } from './emulator-requests.ts'
 import { gameChange } from './game-change.ts'
 import { IdleNotifier } from './idle-notifier.ts'
 import { DEFAULT_RANGE } from '../lines/bitrate-control.ts'
@@ -31,29 +30,18 @@ import type { BitrateRange } from '../lines/bitrate-control.ts'
 import { BitrateLoop } from '../lines/bitrate-loop.ts'
 import { InputLinks } from './input-links.ts'
 import { WaitStatus } from './wait-status.ts'
-import type { Departed, End, RoomEdge, RoomRunner, RoomViewer, RunnerTraits, ViewerRoom } from './peers.ts'
+import type { Departed, End, RoomEdge, RoomOptions, RoomRunner, RoomViewer, RunnerTraits, ViewerRoom } from './peers.ts'
 import { countByRole } from './peers.ts'
 import { moderate } from './removal.ts'
 import { assertAdmits, codeOf, isSameState, statusOf, newRoom, nextRoom, ownerOf, stateOf } from './room-state.ts'
 import type { RoomEvent, RoomLife } from './room-state.ts'
+import { RoomPointer } from './room-pointer.ts'
 import { RoomSeats } from './room-seats.ts'
 import { answerRunner } from './runner-answer.ts'
 import type { SeatClaim } from './seats.ts'
 
 /** How long a runner whose media ended may take to offer again before its control connection is ended too, in ms. */
 const REOFFER_MS = 5_000
-
-export interface RoomOptions {
-  room: string
-  /** What the room shows on this relay; it outlives this object when the room goes to another relay. */
-  media: RoomMedia
-  /** Who sat where while another relay carried the room: their seats are kept for a while. Undefined = none did. */
-  seats: readonly SeatInfo[] | undefined
-  access: AccessList
-  log: Logger
-  /** Called after anything that `facts()` shows has changed. */
-  onChange: () => void
-}
 
 export class Room implements ViewerRoom, Disposable {
   /** ULID of this life of the room on this relay. */
@@ -66,6 +54,7 @@ export class Room implements ViewerRoom, Disposable {
   /** What the room waits for while it has no runner. */
   readonly waitStatus: WaitStatus = new WaitStatus(() => this.#broadcastState())
   readonly formats: RoomFormats
+  readonly pointer: RoomPointer = new RoomPointer(this)
   range: BitrateRange = DEFAULT_RANGE
   stats: StreamStats | null = null
   readonly #options: RoomOptions
@@ -164,6 +153,7 @@ export class Room implements ViewerRoom, Disposable {
     previous?.end(new NestriError('ERR_SUPERSEDED'))
     this.#log.info({ viewer: viewer.id, role: viewer.role, viewers: this.#viewers.size }, 'viewer joined')
     this.#idleNotifier.check()
+    this.pointer.update()
     this.formats.update(() => viewer.send(this.#state))
     if (viewer.role === 'player') this.#seats.join(viewer, claim)
     viewer.send(this.#seats.message)
@@ -177,6 +167,7 @@ export class Room implements ViewerRoom, Disposable {
     this.#idleNotifier.check()
     this.#seats.leave(viewer.id, end)
     this.formats.onLeave(viewer, end)
+    this.pointer.update()
     this.#log.info({ viewer: viewer.id, viewers: this.#viewers.size, end }, 'viewer left')
     this.#options.onChange()
   }
@@ -216,7 +207,8 @@ export class Room implements ViewerRoom, Disposable {
   }
 
   moderate(viewer: RoomViewer, request: Moderation): void {
-    if (request.type === 'emulator') askEmulator(this, viewer, request)
+    if (request.type === 'emulator') this.#seats.askEmulator(this, viewer, request)
+    else if (request.type === 'draw-pointer') this.pointer.onRequest(viewer, request)
     else moderate(this, viewer, request)
   }
 
@@ -239,6 +231,7 @@ export class Room implements ViewerRoom, Disposable {
     this.formats.useRunner(formats, encoder)
     this.access.addRunner(claims)
     this.#idleNotifier.use(runner)
+    this.pointer.update()
     this.#seats.resize(this.#life.seats)
     for (const { name: _, ...seat } of this.seats) runner.send({ type: 'seat', ...seat })
     this.#options.onChange()
@@ -289,6 +282,7 @@ export class Room implements ViewerRoom, Disposable {
     const change = gameChange(this.stats, stats)
     this.stats = stats
     this.#seats.setGamepads(stats.gamepadPlayers)
+    this.pointer.update()
     if (change !== undefined) this.broadcastStats()
     if (change === 'state' || hasNewHealth) this.#options.onChange()
     if (stats.framesPerSecond < 1 || this.media.source?.connected !== true) return
@@ -331,6 +325,7 @@ export class Room implements ViewerRoom, Disposable {
   depart(reason: NestriError): Departed[] {
     const runner = this.#runner
     this.#runner = undefined
+    this.pointer.update()
     runner?.end(reason, { final: true })
     this.#links.use(undefined)
     this.bitrate[Symbol.dispose]()

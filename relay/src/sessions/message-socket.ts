@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A WebSocket that carries JSON messages of one schema. Validates messages, enforces size, rate, idle and backlog
-// limits, and never throws on bad input.
+// A WebSocket that carries JSON messages of one schema, and optionally binary ones. Validates messages, enforces size,
+// rate, idle and backlog limits, and never throws on bad input.
 
 import {
   HELLO_TIMEOUT_MS,
@@ -10,6 +10,7 @@ import {
   MESSAGES_PER_SECOND,
   NestriError,
   parseMessage,
+  SOCKET_INPUTS_PER_SECOND,
 } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { GenericSchema, InferOutput } from 'valibot'
@@ -18,6 +19,10 @@ import { fullBucket, takeToken } from '../flow/token-bucket.ts'
 import type { TokenBucket } from '../flow/token-bucket.ts'
 
 const RATE = { perSecond: MESSAGES_PER_SECOND, burst: MESSAGES_BURST }
+/** After a stall of TCP, the input of several seconds arrives at once. */
+const BINARY_RATE = { perSecond: SOCKET_INPUTS_PER_SECOND, burst: 4 * SOCKET_INPUTS_PER_SECOND }
+/** The backlog of a socket with media must hold the largest key frame. */
+const MAX_BUFFERED_MEDIA_BYTES = 6 * 1024 * 1024
 
 /** Close codes (RFC 6455 §7.4); docs/protocol.md lists them. */
 export const CLOSE = { normal: 1000, goingAway: 1001, refused: 1008, tooBig: 1009, tryAgain: 1013 } as const
@@ -33,8 +38,12 @@ export interface MessageSocketOptions<S extends GenericSchema> {
   /** Interval of pings, and the silence after which the socket is dropped, in ms. */
   pingMs: number
   silenceMs: number
+  /** Messages that the peer may send once it is admitted, if more than others may. */
+  admittedRate?: { perSecond: number; burst: number }
   log: Logger
   onMessage: (message: InferOutput<S>) => void
+  /** Without it, a binary message is refused. */
+  onBinary?: (bytes: Buffer) => void
   /** Called once, whatever ended the socket. `reason` says what in words, `end` whether the peer said goodbye. */
   onClosed: (reason: string, end: 'closed' | 'lost') => void
   /** Called for each refusal that is sent. */
@@ -51,6 +60,8 @@ export class MessageSocket<S extends GenericSchema, Out extends Message> {
   readonly #options: MessageSocketOptions<S>
   readonly #timers: NodeJS.Timeout[] = []
   #bucket: TokenBucket = fullBucket(RATE, performance.now())
+  #binaryBucket: TokenBucket = fullBucket(BINARY_RATE, performance.now())
+  #maxBufferedBytes: number = MAX_BUFFERED_BYTES
   #heardAtMs: number = performance.now()
   #reason = 'the connection was closed'
   #closed = false
@@ -86,12 +97,12 @@ export class MessageSocket<S extends GenericSchema, Out extends Message> {
 
   /** Sends a message. A peer that does not read is dropped: what is buffered for it would only grow. */
   send(message: Out): void {
-    if (this.#closed || this.#socket.readyState !== this.#socket.OPEN) return
-    if (this.#socket.bufferedAmount > MAX_BUFFERED_BYTES) {
-      this.drop('the peer is not reading: send buffer is full')
-      return
-    }
-    this.#socket.send(JSON.stringify(message))
+    this.#write(JSON.stringify(message))
+  }
+
+  sendBinary(bytes: Uint8Array): void {
+    this.#maxBufferedBytes = MAX_BUFFERED_MEDIA_BYTES
+    this.#write(bytes)
   }
 
   /** Tells a refusal. A final one ends the socket. */
@@ -121,11 +132,25 @@ export class MessageSocket<S extends GenericSchema, Out extends Message> {
     this.#onClose()
   }
 
+  #write(data: string | Uint8Array): void {
+    if (this.#closed || this.#socket.readyState !== this.#socket.OPEN) return
+    if (this.#socket.bufferedAmount > this.#maxBufferedBytes) this.drop('the peer is not reading: send buffer is full')
+    else this.#socket.send(data)
+  }
+
   #onMessage(data: RawData, isBinary: boolean): void {
     if (this.#closed) return
     this.#heardAtMs = performance.now()
-    const bucket = takeToken(this.#bucket, RATE, this.#heardAtMs)
-    if (bucket === undefined) throw new NestriError('ERR_RATE', { limit: MESSAGES_PER_SECOND })
+    const { onBinary } = this.#options
+    if (isBinary && onBinary !== undefined && Buffer.isBuffer(data)) {
+      const left = takeToken(this.#binaryBucket, BINARY_RATE, this.#heardAtMs)
+      if (left === undefined) throw new NestriError('ERR_RATE', { limit: SOCKET_INPUTS_PER_SECOND })
+      this.#binaryBucket = left
+      return onBinary(data)
+    }
+    const rate = (this.#greeted ? this.#options.admittedRate : undefined) ?? RATE
+    const bucket = takeToken(this.#bucket, rate, this.#heardAtMs)
+    if (bucket === undefined) throw new NestriError('ERR_RATE', { limit: rate.perSecond })
     this.#bucket = bucket
     if (isBinary || !Buffer.isBuffer(data)) throw new NestriError('ERR_MESSAGE_FORMAT', { detail: 'it is not text' })
     if (data.length > MAX_MESSAGE_BYTES) {

@@ -29,6 +29,9 @@ export interface RunnerSessionDeps {
 /** Silence before the announce; the hello timeout ends it earlier. */
 const QUIET_MS = 60_000
 
+/** Room for 40 `pointer` messages a second, and for those that a stalled connection delivers at once. */
+const RATE = { perSecond: 100, burst: 300 }
+
 /** Refusals that are not for good. A revoked or stale token is replaced in the runner's file, up to minutes later. */
 const PASSING: ReadonlySet<string> = new Set<ErrorCode>([
   'ERR_RELAY_FULL',
@@ -67,6 +70,7 @@ export class RunnerSession {
     }
     this.#socket = new MessageSocket(socket, {
       schema: runnerMessage,
+      admittedRate: RATE,
       pingMs: QUIET_MS,
       silenceMs: QUIET_MS,
       log: deps.log,
@@ -135,6 +139,8 @@ export class RunnerSession {
         if (room.runner === this.#runner) room.viewers.find(({ id }) => id === viewer)?.send(answer)
         return
       }
+      case 'pointer':
+        return room.pointer.onUpdate(this.#runner, message)
       case 'bye':
         this.#goodbye = message.reason
         this.#socket.close(CLOSE.normal, 'bye')

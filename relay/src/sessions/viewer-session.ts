@@ -3,7 +3,6 @@
 // to the room. A queue handles the viewer's messages and the media changes one at a time.
 
 import {
-  acceptsSurround,
   CONNECT_TIMEOUT_MS,
   isSeatAction,
   NestriError,
@@ -22,26 +21,20 @@ import type { KeyFolder } from '../auth/key-folder.ts'
 import { assertMayAsk } from '../auth/viewer-tokens.ts'
 import { CLOSE, MessageSocket } from './message-socket.ts'
 import type { IceServers } from '../exposure/ice-servers.ts'
-import { filterCandidates } from '../exposure/candidate-filter.ts'
 import { SerialQueue } from '../flow/serial-queue.ts'
 import { OfferGate } from '../formats/offer-gate.ts'
 import type { End, RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
-import type { MediaSource } from '../sfu/media-source.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
-import { acceptsParity } from '../sdp/parity.ts'
-import { readViewerAnswer, writeViewerOffer } from '../sdp/viewer-offer.ts'
-import type { ViewerSection } from '../sdp/viewer-offer.ts'
+import { SocketPath } from './socket-path.ts'
 import { ViewerPass } from './viewer-pass.ts'
 import { profileOf } from './viewer-profile.ts'
-import { nextSections } from './viewer-sections.ts'
-import { attach, isOtherFormat, isShowing } from './viewer-source.ts'
+import type { Joined } from './viewer-source.ts'
 import { welcomeOf } from './viewer-welcome.ts'
+import { WebRtcPath } from './webrtc-path.ts'
 
 /** How often a connected viewer gets a new resume token. */
 const RESUME_RENEW_MS = 240_000
-/** How long a replaced media connection stays open beside the new one. */
-const CHANGE_OVER_MS = 2_000
 
 export interface ViewerSessionDeps {
   /** IP address that the connection comes from. */
@@ -61,14 +54,6 @@ export interface ViewerSessionDeps {
 
 type Hello = Extract<ViewerMessage, { type: 'hello' }>
 
-interface Joined {
-  grant: ViewerGrant
-  /** Replaced when the room moves to or from this relay. */
-  room: ViewerRoom
-  viewer: RoomViewer
-  pass: ViewerPass
-}
-
 /** Serves one viewer's WebSocket, from its `hello` until the socket closes. */
 export class ViewerSession {
   readonly #deps: ViewerSessionDeps
@@ -79,20 +64,11 @@ export class ViewerSession {
   #playerNumber: number | undefined
   #joined: Joined | undefined
   #unwatchAccess: (() => void) | undefined
-  #media: ViewerMedia | undefined
-  /** The replaced media connection, which keeps the viewer's video going for CHANGE_OVER_MS. */
-  #previousMedia: ViewerMedia | undefined
-  #sections: ViewerSection[] = []
-  #sdpSessionId = '0'
-  #sdpVersion = 0
-  #offerNumber = 0
-  /** The number of the SDP offer that the viewer has not answered yet. */
-  #pendingOffer: number | undefined
-  /** Whether the room's media changed while an offer was pending, so that another offer must follow. */
-  #needsNewOffer = false
+  readonly #webRtc: WebRtcPath
+  readonly #socketPath: SocketPath
   readonly #quietMove = new QuietMove()
   readonly #offerGate = new OfferGate()
-  #timers: Partial<Record<'answer' | 'resume' | 'superseded', NodeJS.Timeout>> = {}
+  #timers: Partial<Record<'resume' | 'superseded', NodeJS.Timeout>> = {}
 
   constructor(socket: WebSocket, deps: ViewerSessionDeps) {
     this.#deps = deps
@@ -103,8 +79,23 @@ export class ViewerSession {
       silenceMs: VIEWER_SILENCE_MS,
       log: deps.log,
       onMessage: (message) => this.#onMessage(message),
+      onBinary: (bytes) => {
+        if (this.#joined === undefined) throw new NestriError('ERR_MESSAGE_FORMAT', { detail: 'it is not text' })
+        this.#socketPath.onBinary(bytes)
+      },
       onClosed: (_, end) => this.#onClosed(end),
       onRefused: ({ code }) => deps.onRefused(code),
+    })
+    this.#socketPath = new SocketPath(this.#socket, deps.registry.socketPlaces)
+    this.#webRtc = new WebRtcPath({
+      address: deps.address,
+      socket: this.#socket,
+      onOpened: () => {
+        if (!this.#socketPath.isOn) this.#addMedia()
+      },
+      onConnected: (mediaAddress) => deps.onJoined(performance.now() - this.#openedAtMs, deps.address, mediaAddress),
+      onLost: (media, reason) => this.#queue.add(() => this.#onMediaLost(media, reason)),
+      onTimeout: () => this.#onConnectTimeout(),
     })
   }
 
@@ -128,10 +119,15 @@ export class ViewerSession {
       case 'hello':
         return await this.#onHello(message)
       case 'answer':
-        return await this.#onAnswer(message)
+        if (await this.#webRtc.onAnswer(message)) await this.#negotiate()
+        return
+      case 'socket-media':
+        return await this.#setSocketMedia(message.on)
+      case 'key-frame':
+        return await this.#socketPath.media?.requestKeyFrame()
       case 'restart':
         this.#deps.log.info({ viewer: this.#joined?.viewer.id, reason: message.reason }, 'viewer restarts its media')
-        this.#dropMedia()
+        this.#webRtc.drop()
         return await this.#negotiate()
       case 'new-links':
         this.#joined?.pass.onLinkGiven()
@@ -186,7 +182,8 @@ export class ViewerSession {
       ...profileOf(grant, hello),
       sinceMs: this.#openedAtMs,
       player: () => this.#playerNumber,
-      hasVideo: () => [this.#media, this.#previousMedia].some((media) => media !== undefined && isShowing(media)),
+      hasVideo: () => this.#webRtc.hasVideo || this.#socketPath.media?.attached?.closed === false,
+      isOnSocket: () => this.#socketPath.isOn,
       renditionChanged: (rendition) => {
         if (hello.renditions === true) this.#socket.send({ type: 'rendition', rendition })
       },
@@ -213,11 +210,10 @@ export class ViewerSession {
   /** Follows the room to or from this relay. The media connection is kept, and later gets the room's new media. */
   #onMoved(room: ViewerRoom): void {
     if (this.#joined === undefined) return
-    const { viewer } = this.#joined
     this.#joined.room = room
     this.#quietMove.begin()
     this.#queue.add(async () => {
-      if (this.#media !== undefined) room.addMedia(viewer, this.#media)
+      this.#addMedia()
       await this.#negotiate()
     })
   }
@@ -243,7 +239,7 @@ export class ViewerSession {
   }
 
   async #seatChanged(seat: number | undefined): Promise<void> {
-    await this.#media?.setSeated(seat !== undefined)
+    for (const { media } of [this.#webRtc, this.#socketPath]) await media?.setSeated(seat !== undefined)
     await this.#renewResume()
   }
 
@@ -258,118 +254,57 @@ export class ViewerSession {
     this.#socket.send({ type: 'resume-token', ...(await pass.tokens(room.seatOf(viewer.id), this.#playerNumber)) })
   }
 
-  /** Sends an SDP offer for the room's current media, and opens a media connection first if necessary. */
+  /** Brings the room's current media to the viewer. */
   async #negotiate(): Promise<void> {
     const joined = this.#joined
     if (joined === undefined || this.#socket.closed) return
     const { source } = joined.room.media
     if (source === undefined || source.closed || !this.#offerGate.admits(source, joined.viewer)) return
-    // A page never answers an offer that it cannot decode, so drop a pending offer if the format has changed.
-    if (this.#pendingOffer !== undefined && isOtherFormat(this.#media, source)) this.#dropMedia(false)
-    await this.#offerSource(joined, source)
+    await this.#socketPath.follow(joined, source)
+    await this.#webRtc.follow(joined, source)
   }
 
-  async #offerSource(joined: Joined, source: MediaSource): Promise<void> {
-    const open = this.#media?.closed === false ? this.#media : undefined
-    if (this.#pendingOffer !== undefined && open !== undefined) {
-      this.#needsNewOffer = true
-      return
+  async #setSocketMedia(on: boolean): Promise<void> {
+    const joined = this.#joined
+    // A viewer that has rejoined elsewhere would take the input from its newer session.
+    if (joined === undefined || this.#timers.superseded !== undefined) return
+    if (on !== this.#socketPath.isOn) this.#deps.log.info({ viewer: joined.viewer.id, on }, 'media on the WebSocket')
+    if (!on) {
+      if (!this.#socketPath.isOn) return
+      this.#socketPath.turnOff()
+      this.#addMedia()
+      return this.#deps.registry.reportVideo(joined.grant.room)
     }
-    if (open?.attached === source) return
-    const fresh = open === undefined || isShowing(open)
-    if (fresh) await this.#replaceMedia(joined, open)
-    const media = this.#media
-    if (media !== undefined && (await attach(media, source))) this.#offer(media, fresh)
-  }
-
-  /** Opens a new media connection. `old` stays open for CHANGE_OVER_MS, so that the video has no gap. */
-  async #replaceMedia(joined: Joined, old: ViewerMedia | undefined): Promise<void> {
-    await this.#openMedia(joined)
-    if (old === undefined) return
-    const timer = setTimeout(() => old.close(), CHANGE_OVER_MS)
-    old.onClosed(() => clearTimeout(timer))
-    this.#previousMedia = old
-  }
-
-  async #openMedia({ room, viewer, pass }: Joined): Promise<void> {
-    const media = await room.media.openViewer(viewer.role, room.range.maxKbps, viewer.traits?.inputOnly)
-    if (this.#socket.closed) {
-      media.close()
-      return
+    try {
+      await this.#socketPath.turnOn(joined)
+    } catch (error) {
+      if (!(error instanceof NestriError)) throw error
+      return this.#socket.refuse(error, { final: false })
     }
-    this.#media = media
-    pass.onOffer()
-    this.#sections = []
-    this.#sdpSessionId = String(Date.now())
-    this.#sdpVersion = 0
-    await media.setSeated(room.seatOf(viewer.id) !== undefined)
-    room.addMedia(viewer, media)
-    media.onEnd((reason) => this.#queue.add(() => this.#onMediaLost(media, reason)))
-    media.onConnected((mediaAddress) => {
-      clearTimeout(this.#timers.answer)
-      pass.onMedia('video')
-      this.#deps.onJoined(performance.now() - this.#openedAtMs, this.#deps.address, mediaAddress)
-    })
+    this.#socket.send({ type: 'socket-media', on })
+    const { source } = joined.room.media
+    if (source?.closed === false && this.#offerGate.admits(source, joined.viewer))
+      await this.#socketPath.follow(joined, source)
   }
 
-  #offer(media: ViewerMedia, fresh: boolean): void {
-    this.#sections = nextSections(this.#sections, media)
-    this.#offerNumber++
-    this.#sdpVersion++
-    this.#pendingOffer = this.#offerNumber
-    const transport = filterCandidates(this.#deps.address, media.description)
-    const sdp = writeViewerOffer({
-      sessionId: this.#sdpSessionId,
-      version: this.#sdpVersion,
-      transport,
-      sections: this.#sections,
-      streams: 'apart',
-    })
-    const echoStreamId = media.echo?.sctpStreamParameters?.streamId ?? null
-    this.#socket.send({ type: 'offer', negotiation: this.#offerNumber, fresh, sdp, echoStreamId })
-    clearTimeout(this.#timers.answer)
-    this.#timers.answer = setTimeout(() => this.#onConnectTimeout(media), CONNECT_TIMEOUT_MS)
-  }
-
-  async #onAnswer({ negotiation, sdp }: Extract<ViewerMessage, { type: 'answer' }>): Promise<void> {
-    const media = this.#media
-    // Ignore the answer to a replaced offer. It is only late, so it is no protocol error.
-    if (negotiation !== this.#pendingOffer || media === undefined || media.closed) return
-    this.#pendingOffer = undefined
-    if (media.connected) clearTimeout(this.#timers.answer)
-    media.chooseSound(acceptsSurround(sdp) ? 'surround' : 'stereo')
-    media.parity.isAccepted = acceptsParity(sdp)
-    await media.accept(readViewerAnswer(sdp, this.#sections))
-    if (!this.#needsNewOffer) return
-    this.#needsNewOffer = false
-    await this.#negotiate()
+  /** Gives the room the connection that carries the viewer's input and sets its bitrate. */
+  #addMedia(): void {
+    const media = this.#socketPath.media ?? this.#webRtc.media
+    if (media !== undefined) this.#joined?.room.addMedia(this.#joined.viewer, media)
   }
 
   async #onMediaLost(media: ViewerMedia, reason: string): Promise<void> {
-    if (this.#media !== media) return
+    if (this.#webRtc.media !== media) return
     this.#deps.log.info({ viewer: this.#joined?.viewer.id, reason }, 'viewer media connection lost')
-    this.#dropMedia()
+    this.#webRtc.drop()
     // If the viewer has rejoined elsewhere, a new media connection here would take the input from its newer session.
     if (this.#timers.superseded === undefined) await this.#negotiate()
   }
 
-  #onConnectTimeout(media: ViewerMedia): void {
-    if (this.#media !== media) return
-    this.#dropMedia()
-    this.#socket.refuse(new NestriError('ERR_CONNECT_TIMEOUT', { seconds: CONNECT_TIMEOUT_MS / 1_000 }), {
-      final: false,
-    })
-  }
-
-  /** Closes the current media connection. The previous one stays open, because it may carry the only video. */
-  #dropMedia(hasFailed = true): void {
-    if (this.#media !== undefined && hasFailed)
-      this.#joined?.pass.onMedia(this.#pendingOffer === undefined ? 'unreachable' : 'unanswered')
-    clearTimeout(this.#timers.answer)
-    this.#media?.close()
-    this.#media = undefined
-    this.#pendingOffer = undefined
-    this.#needsNewOffer = false
+  #onConnectTimeout(): void {
+    if (this.#socketPath.isOn) return
+    const error = new NestriError('ERR_CONNECT_TIMEOUT', { seconds: CONNECT_TIMEOUT_MS / 1_000 })
+    this.#socket.refuse(error, { final: false })
   }
 
   #onError(error: unknown): void {
@@ -380,7 +315,7 @@ export class ViewerSession {
       return
     }
     // The step may have failed because a media worker died. #onMediaLost then opens a new connection, so do nothing.
-    if (this.#media?.closed === true) return
+    if (this.#webRtc.media?.closed === true || this.#socketPath.media?.closed === true) return
     this.#deps.log.error({ err: error, viewer: this.#joined?.viewer.id }, 'viewer session failed: internal error')
     this.#socket.refuse(new NestriError('ERR_INTERNAL'), { final: false, closeCode: CLOSE.tryAgain })
   }
@@ -391,8 +326,8 @@ export class ViewerSession {
     clearInterval(this.#timers.resume)
     clearTimeout(this.#timers.superseded)
     this.#quietMove.drop()
-    this.#previousMedia?.close()
-    this.#dropMedia()
+    this.#webRtc.close()
+    this.#socketPath.turnOff()
     if (this.#joined !== undefined) this.#joined.room.leave(this.#joined.viewer, end)
   }
 }

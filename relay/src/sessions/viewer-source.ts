@@ -1,9 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects a viewer's media to what its room sends.
 
+import type { ViewerGrant } from '../auth/admission.ts'
 import { decoderOfSource } from '../formats/source-decoder.ts'
+import type { RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { MediaSource } from '../sfu/media-source.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
+import type { ViewerPass } from './viewer-pass.ts'
+
+/** A viewer in its room. */
+export interface Joined {
+  grant: ViewerGrant
+  /** Replaced when the room moves to or from this relay. */
+  room: ViewerRoom
+  viewer: RoomViewer
+  pass: ViewerPass
+}
 
 export function isShowing({ connected, attached }: ViewerMedia): boolean {
   return connected && attached?.closed === false

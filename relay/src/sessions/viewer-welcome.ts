@@ -14,5 +14,6 @@ export function welcomeOf(
 ): Welcome {
   const stunServers = iceServers.flatMap(({ urls }) => urls.filter((url) => url.startsWith('stun:')))
   const version = SIGNALING_VERSION
-  return { type: 'welcome', version, room, viewer, role, ...tokens, stunServers, iceServers, canCapBitrate: true }
+  const abilities = { canCapBitrate: true, canSocketMedia: true }
+  return { type: 'welcome', version, room, viewer, role, ...tokens, stunServers, iceServers, ...abilities }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The media of one room on this relay, with one router per worker in use. The source and the players are on the home
-// worker. Spectators are on other workers behind a pipe, so fan-out never delays a player. Packets never reach
-// JavaScript.
+// worker. Spectators are on other workers behind a pipe, so fan-out never delays a player. Packets reach
+// JavaScript only for viewers on WebSockets.
 
 import type { Logger } from '@nestri/runtime'
 import type { Router } from 'mediasoup/types'
@@ -10,8 +10,11 @@ import { DialectRouters } from './dialects.ts'
 import type { Dialect, Outlet } from './dialects.ts'
 import { Ingest } from './ingest.ts'
 import type { MediaSource } from './media-source.ts'
+import { MediaTaps } from './media-taps.ts'
 import type { MediaWorkers, Peer, WorkerSlot } from './media-workers.ts'
 import { routerCodecs, viewerCapabilities } from './router-codecs.ts'
+import { SocketMedia } from './socket-media.ts'
+import type { SocketMediaOptions } from './socket-media.ts'
 import { consumerCounters, producerCounters, settledCounters } from './stream-counters.ts'
 import type { StreamCounters } from './stream-counters.ts'
 import { ViewerMedia } from './viewer-media.ts'
@@ -36,6 +39,8 @@ export class RoomMedia implements Disposable {
   readonly #routers = new Map<WorkerSlot, Promise<Router>>()
   readonly #workerPipes: WorkerPipes
   readonly #viewers = new Set<ViewerMedia>()
+  readonly #sockets = new Set<SocketMedia>()
+  readonly #taps: MediaTaps
   readonly #onReceiver = new Set<() => void>()
   readonly #dialects: DialectRouters
   #source: MediaSource | undefined
@@ -52,6 +57,7 @@ export class RoomMedia implements Disposable {
     }
     this.#workerPipes = new WorkerPipes({ home: this.home, router: async (slot) => await this.router(slot), onError })
     this.#dialects = new DialectRouters(() => this.router(this.home), onError)
+    this.#taps = new MediaTaps(() => this.router(this.home), log)
   }
 
   /** What the room shows at the moment, or undefined. */
@@ -61,7 +67,7 @@ export class RoomMedia implements Disposable {
 
   /** Whether a viewer on this relay has a media connection that can take a key frame. */
   get hasReceivers(): boolean {
-    return [...this.#viewers].some(({ connected, inputOnly }) => connected && !inputOnly)
+    return [...this.#viewers, ...this.#sockets].some(({ connected, inputOnly }) => connected && !inputOnly)
   }
 
   /** Calls `handler` when a viewer becomes ready for its first key frame, until the returned function is called. */
@@ -111,6 +117,15 @@ export class RoomMedia implements Disposable {
     await this.workers.ready(slot)
     const outlet = this.#source === undefined ? undefined : this.#dialects.take(slot, dialect, this.#source)
     return outlet === undefined ? undefined : await this.#openOn(outlet, { player: false, maxBitrateKbps })
+  }
+
+  /** Opens a viewer's media on its WebSocket. */
+  async openSocket(options: SocketMediaOptions): Promise<SocketMedia> {
+    const room = { router: await this.router(this.home), taps: this.#taps, onReceiver: () => this.#announceReceiver() }
+    const media = await SocketMedia.open(room, options)
+    this.#sockets.add(media)
+    media.onClosed(() => this.#sockets.delete(media))
+    return media
   }
 
   /** Counters of the room's video streams to viewers, and that of the runner where it is here. */
@@ -186,7 +201,7 @@ export class RoomMedia implements Disposable {
   async #openOn(outlet: Outlet, options: ViewerMediaOptions): Promise<ViewerMedia> {
     const listen = (): (() => void) => {
       const stop = outlet.listen()
-      for (const handler of this.#onReceiver) handler()
+      this.#announceReceiver()
       return stop
     }
     try {
@@ -201,6 +216,10 @@ export class RoomMedia implements Disposable {
       outlet.release()
       throw error
     }
+  }
+
+  #announceReceiver(): void {
+    for (const handler of this.#onReceiver) handler()
   }
 
   async #createRouter(slot: WorkerSlot): Promise<Router> {

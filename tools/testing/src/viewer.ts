@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// A viewer without a browser: speaks `WS /signal`, answers with libdatachannel, decrypts and counts packets. A test that
-// uses it also imports `@nestri/testing/end-process`.
+// A viewer without a browser: speaks `WS /signal`, answers with libdatachannel, decrypts and counts packets, or
+// takes media on its socket. A test that uses it also imports `@nestri/testing/end-process`.
 
 import {
+  decodeSocketMessage,
+  encodeSocketMessage,
   INPUT_STREAM_ID,
   MOTION_LIFETIME_MS,
   MOTION_STREAM_ID,
@@ -10,7 +12,7 @@ import {
   relayToViewer,
   SIGNALING_VERSION,
 } from '@nestri/protocol'
-import type { Decoders, RelayToViewer, ViewerMessage } from '@nestri/protocol'
+import type { Decoders, RelayToViewer, SocketMessage, ViewerMessage } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { PeerConnection, RtcpReceivingSession } from 'node-datachannel'
 import type { DataChannel, Track } from 'node-datachannel'
@@ -38,11 +40,16 @@ export interface ViewerOptions {
   /** Gets every packet, also probes and padding, with the offer that describes it. */
   onPacket?: (kind: string, packet: RtpPacket, offer: string) => void
   onVideo?: (packet: RtpPacket) => void
+  /** Asks for media on the socket after the welcome, and answers no offer until `answerOffer`. */
+  onSocket?: boolean
+  inputOnly?: boolean
 }
 
 export class TestViewer implements Disposable {
   readonly messages: RelayToViewer[] = []
   readonly echoes: Uint8Array[] = []
+  /** The frames that came on the socket. */
+  readonly frames: Extract<SocketMessage, { type: 'video' }>[] = []
   readonly socket: WebSocket
   readonly closed: Promise<number>
   videoPackets = 0
@@ -63,6 +70,7 @@ export class TestViewer implements Disposable {
   #input: DataChannel | undefined
   #motion: DataChannel | undefined
   #offer = ''
+  #isOnSocket = false
 
   constructor(options: ViewerOptions) {
     this.#options = options
@@ -71,7 +79,7 @@ export class TestViewer implements Disposable {
     this.closed = new Promise((resolve) => this.socket.once('close', (code) => resolve(code)))
     this.socket.on('error', () => undefined)
     this.socket.on('open', () => {
-      const { room, token, resume, role, maxKbps, decoders } = options
+      const { room, token, resume, role, maxKbps, decoders, inputOnly } = options
       const hello = { type: 'hello', version: SIGNALING_VERSION, room } as const
       this.send({
         ...hello,
@@ -80,17 +88,30 @@ export class TestViewer implements Disposable {
         ...(role === undefined ? {} : { role }),
         ...(maxKbps === undefined ? {} : { maxKbps }),
         ...(decoders === undefined ? {} : { decoders }),
+        ...(inputOnly === undefined ? {} : { inputOnly }),
       })
     })
-    this.socket.on('message', (data: Buffer) => {
+    this.socket.on('message', (data: Buffer, isBinary) => {
+      if (isBinary) return this.#onBinary(data)
       const message = parseMessage(relayToViewer, data.toString())
       this.messages.push(message)
-      if (message.type === 'offer') this.#onOffer(message)
+      if (message.type === 'welcome' && options.onSocket === true) this.useSocket(true)
+      if (message.type === 'offer' && !this.#isOnSocket) this.#onOffer(message)
     })
   }
 
   send(message: ViewerMessage): void {
     this.socket.send(JSON.stringify(message))
+  }
+
+  /** Moves input to the socket or away from it, and tells the relay. */
+  useSocket(on: boolean): void {
+    this.#isOnSocket = on
+    this.send({ type: 'socket-media', on })
+  }
+
+  async answerOffer(): Promise<void> {
+    this.#onOffer(await this.message('offer'))
   }
 
   /** The newest message of a type that satisfies `fits`. */
@@ -127,6 +148,7 @@ export class TestViewer implements Disposable {
 
   /** Sends on the reliable or the motion channel; waits until it is open. */
   async input(channel: 'input' | 'motion', bytes: Uint8Array): Promise<void> {
+    if (this.#isOnSocket) return this.socket.send(encodeSocketMessage({ type: channel, data: bytes }))
     const open = (): DataChannel | undefined => {
       const found = channel === 'input' ? this.#input : this.#motion
       return found?.isOpen() === true ? found : undefined
@@ -148,6 +170,14 @@ export class TestViewer implements Disposable {
   [Symbol.dispose](): void {
     this.#peer?.close()
     this.socket.terminate()
+  }
+
+  #onBinary(bytes: Buffer): void {
+    const message = decodeSocketMessage(bytes)
+    if (message?.type === 'mark') this.socket.send(bytes)
+    if (message?.type === 'video') this.frames.push(message)
+    if (message?.type === 'audio') this.audioPackets++
+    if (message?.type === 'echo') this.echoes.push(message.data)
   }
 
   #onOffer({ sdp, fresh, negotiation, echoStreamId }: Extract<RelayToViewer, { type: 'offer' }>): void {

@@ -88,8 +88,8 @@ const catalogue = {
     retry: true,
   },
   ERR_SOCKET_VIEWERS: {
-    message: 'this relay already sends video over WebSockets to {limit} viewers, which is its limit',
-    hint: "Try again later, or from a network that reaches the relay's media ports. The host can add relays.",
+    message: '{count} viewers of this {scope} already get video over their WebSockets, and no more can',
+    hint: "Try again later, or from a network that reaches the relay's media ports.",
     status: 503,
     retry: true,
   },
