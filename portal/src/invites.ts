@@ -136,6 +136,7 @@ function linkLines({
   id,
   name,
   game,
+  title,
   state,
   expiresUnixMs,
   visitors,
@@ -145,7 +146,7 @@ function linkLines({
 }: TestLinkView): string[] {
   const life = state === 'open' ? `open until ${utcMinute(expiresUnixMs)}` : state
   return [
-    `${game}: ${name === '' ? id : `${name} (${id})`}, ${life}, ${visitors} of ${limits.visitors} visitors`,
+    `${title === game ? game : `${title} (${game})`}: ${name === '' ? id : `${name} (${id})`}, ${life}, ${visitors} of ${limits.visitors} visitors`,
     ...(problem === undefined ? [] : [`  it starts no session now: ${problem}`]),
     ...builds.map(
       (build) =>

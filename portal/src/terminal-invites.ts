@@ -34,10 +34,26 @@ export async function runInvite(services: Services, request: InviteRequest, orig
     for (const part of request.parts) data.push(await readPart(services, part))
     return { note: '', data }
   }
-  const { target, ...answer } = await outcomeOf(services, request, origin)
+  const { target, ...answer } = await outcomeOf(services, await withGameId(services, request), origin)
   if (target !== undefined)
     services.audit.record({ actor: '', action: request.action, target, address: '', result: 'ok' })
   return answer
+}
+
+/** A game that the library has found has an id that nobody can guess, so its title names it too. */
+async function withGameId<R extends InviteRequest>({ library }: Services, request: R): Promise<R> {
+  const name = 'game' in request ? request.game : undefined
+  if (name === undefined) return request
+  const isListed = (): boolean => library.facts().games.has(name)
+  const withinMs = request.action === 'add-test-link' ? NEW_GAME_WITHIN_MS : 0
+  // The command words its own refusal.
+  await waitFor(isListed, { what: 'the game', deadlineMs: withinMs }).catch(() => undefined)
+  if (isListed()) return request
+  const ids = [...library.facts().games].flatMap(([id, { title }]) =>
+    title.toLowerCase() === name.toLowerCase() ? id : [],
+  )
+  if (ids.length > 1) throw refusal(`several games have the title ${name}; name one of ${ids.toSorted().join(', ')}`)
+  return { ...request, game: ids[0] ?? name }
 }
 
 async function outcomeOf(
@@ -98,9 +114,6 @@ async function inviteTesters(
   { action: _action, ...body }: Request<'add-test-link'>,
   origin: string,
 ): Promise<Outcome> {
-  const isListed = (): boolean => library.facts().games.has(body.game)
-  // `addTestLink` words the refusal.
-  await waitFor(isListed, { what: 'the game', deadlineMs: NEW_GAME_WITHIN_MS }).catch(() => undefined)
   const { id, secret, isNew } = await library.update(({ accounts }, facts) => addTestLink(accounts, body, facts))
   const view = viewOf(library, id)
   const { limits, sessionsAtOnce, expiresUnixMs } = view

@@ -165,6 +165,28 @@ test('a session that a restart has forgotten reads as interrupted, with its time
   assert.partialDeepStrictEqual(await playtest.results(), [{ playedSeconds: 70, end: 'interrupted' }])
 })
 
+test('a young session is in the store with some of its time, for a crash or a backup', async () => {
+  await using playtest = await openPlaytest()
+  await playtest.play()
+  for (let i = 0; i < 10; i++) {
+    await playtest.pass(3)
+    await playtest.results()
+  }
+  const { records } = await decodeRecords(playtest.site.world.results.text ?? '', 'results')
+  assert.ok((records[0]?.playedSeconds ?? 0) >= 15, JSON.stringify(records))
+})
+
+test('the terminal finds a game by its title, unless two have it', async () => {
+  await using playtest = await openPlaytest()
+  const { world } = playtest.site
+  const found = (id: string, title: string) => game(id, { title, hasRestrictedPod: true })
+  world.games = [...world.games, found('found-1', 'Brick Breaker'), found('found-2', 'Kart'), found('found-3', 'kart')]
+  assert.partialDeepStrictEqual((await playtest.terminal({ game: 'brick breaker' })).data, { game: 'found-1' })
+  const { data } = await playtest.terminal({ game: 'Brick Breaker', list: true })
+  assert.partialDeepStrictEqual(data, [{ game: 'found-1' }])
+  await assert.rejects(playtest.terminal({ game: 'Kart', list: true }), /name one of found-2, found-3/)
+})
+
 test('a clock that is wrong for a moment changes neither minutes nor links', async () => {
   await using playtest = await openPlaytest({ minutes: 2 })
   const { world, host } = playtest.site

@@ -199,7 +199,9 @@ export class Results extends EventEmitter<Events> {
     Object.assign(record, progress, { build: progress.build || record.build })
     if (output !== undefined)
       record.output = output.map(printable).join('\n').slice(-RESULT_LIMITS.outputChars).toWellFormed()
-    if (hasProgress) this.#saveWithin(SAVE_WITHIN_MS.progress)
+    // A stored record without played time looks like that of a session which never started, so the first is stored soon.
+    const playedMs = Math.max(SAVE_WITHIN_MS.event, progress.playedSeconds * 1_000)
+    if (hasProgress) this.#saveWithin(Math.min(SAVE_WITHIN_MS.progress, playedMs))
     if (this.#running.has(session)) return record
     // It may have an end from a portal that crashed before it could store the session's end.
     delete record.end

@@ -24,10 +24,15 @@ import { sendInCrowd, type TestState, useTest, type Visitor } from './use-test.t
 const TESTER_KEY = 'nestri.tester'
 const BUSY = 'Many people are starting right now. This page keeps trying, so leave it open.'
 
-/** The browser keeps it, so that a reload or a second tab is the same visitor. Without storage, the tab's history does. */
+/**
+ * The browser keeps it, so that a reload or a second tab is the same visitor. A frame in a private window has no
+ * storage, and loses its history when the outer page reloads, but it may have a partitioned cookie.
+ */
 function testerId(): string {
-  const id = remembered(TESTER_KEY) ?? pageHistory.tabId()
+  const inCookie = parent === window ? undefined : /(?:^|; )nestri-tester=([\d-]+)/.exec(document.cookie)?.[1]
+  const id = remembered(TESTER_KEY) ?? inCookie ?? pageHistory.tabId()
   remember(TESTER_KEY, id)
+  if (parent !== window) document.cookie = `nestri-tester=${id}; Secure; SameSite=None; Partitioned`
   return id
 }
 
