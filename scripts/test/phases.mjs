@@ -69,8 +69,8 @@ const DESKTOP_TESTS = ['desktop', 'window-fit', 'gamepads', 'sources', 'sound-se
   (name) => `streamer/test/${name}.test.ts`,
 )
 
-/** It runs on this machine's GStreamer, and again on that of the images. */
-const ENCODER_TEST = 'streamer/test/hardware-encoders.test.ts'
+/** They run on this machine's GStreamer, and again on that of the images. */
+const ENCODER_TESTS = ['streamer/test/hardware-encoders.test.ts', 'relay/test/socket-codecs.test.ts']
 
 /** The phases of a plain `npm test`. They need no Go build and no image. */
 export const SHORT_RUN = ['format', 'lint', 'typecheck', 'generate', 'unit', 'smoke']
@@ -220,7 +220,7 @@ export const phases = [
     builds: ['addon'],
     packages: [...ROOM, ...GPU_DRIVERS, 'gcc-multilib'],
     needsRoot: true,
-    program: script('test/debian13.mjs', ...DESKTOP_TESTS, ENCODER_TEST),
+    program: script('test/debian13.mjs', ...DESKTOP_TESTS, ...ENCODER_TESTS),
     covers: filesOfTier('debian13'),
   },
 ]
