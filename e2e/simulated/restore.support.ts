@@ -181,7 +181,7 @@ async function assertRecovered(): Promise<void> {
     const ownerless = (await games.list()).filter(({ metadata }) => metadata.ownerReferences === undefined)
     assert.equal(
       ownerless.map(({ metadata }) => metadata.name).join(' '),
-      'plays sleeps main kart nestri-runners main-portal-sessions main-portal-people ada-home bo-home sleeps-saves',
+      'plays sleeps main kart nestri-runners main-portal-sessions main-portal-people main-portal-results ada-home bo-home sleeps-saves',
     )
   })
   // The restored session ends, and its player's next one gets the home.

@@ -125,7 +125,7 @@ test('a watcher gets the list at once and after each change', async () => {
     [...text.matchAll(/^event: rooms\ndata: (.*)\n\n/gm)].map(([, data]) => JSON.parse(data ?? '') as RoomList)
   await waitFor(() => lists().length === 1, { what: 'the first list', deadlineMs: 2_000 })
   const reach = { addresses: [], ports: {}, found: [], viewers: [] }
-  assert.deepEqual(lists()[0], { rooms: [], draining: false, refusals: [], removals: [], reach })
+  assert.deepEqual(lists()[0], { rooms: [], draining: false, passesWithVideo: [], refusals: [], removals: [], reach })
   using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await waitFor(() => lists().at(-1)?.rooms[0]?.state === 'live', { what: 'the live room', deadlineMs: 5_000 })
   using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
