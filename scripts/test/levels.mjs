@@ -20,7 +20,7 @@ export const LEVELS = ['ci', 'release', 'extended']
  * clang-tidy, starting clusters and loading their images, and the run on the oldest Kubernetes.
  */
 export const BUDGETS = {
-  ci: { total: 60, outsideRows: 13 },
+  ci: { total: 35, outsideRows: 6 },
   release: { total: 160, outsideRows: 12 },
 }
 
