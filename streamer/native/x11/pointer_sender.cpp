@@ -8,7 +8,7 @@
 namespace nestri {
 namespace {
 
-constexpr int64_t kNsPerSecond = 1'000'000'000;
+constexpr int64_t kSecondInNs = 1'000'000'000;
 /// Larger images are not even searched for their visible part.
 constexpr int kMaxSearchedPx = 256;
 
@@ -106,9 +106,9 @@ void PointerSender::update(const ScreenPointer& pointer, const Viewport& area, i
 }
 
 bool PointerSender::spendOn(const PointerEvent::Image& image, int64_t nowNs) {
-  const int64_t costNs = static_cast<int64_t>(image.rgba.size()) * kNsPerSecond / kImageBytesPerSecond;
+  const int64_t costNs = static_cast<int64_t>(image.rgba.size()) * kSecondInNs / kImageBytesPerSecond;
   const int64_t paidNs = std::max(imagesPaidNs_, nowNs) + costNs;
-  if (paidNs - nowNs > kImageBurstSeconds * kNsPerSecond)
+  if (paidNs - nowNs > kImageBurstSeconds * kSecondInNs)
     return false;
   imagesPaidNs_ = paidNs;
   return true;
