@@ -366,6 +366,7 @@ export class Portal implements AsyncDisposable {
     const { passes, reports, passesWithVideo } = this.relays
     library.isVideoKnown = passesWithVideo !== undefined
     if (passesWithVideo !== undefined) library.videos.set(passesWithVideo)
+    library.passesOnSocket = new Set(this.relays.passesOnSocket)
     const admitted = new Map(play.sessions.map((session) => [session.room, admittedIds(accounts, session)]))
     for (const { room, id } of passes) if (admitted.get(room)?.has(id) !== true) this.relays.removePass(room, id)
     if (!isDeepStrictEqual(reports, library.reports)) this.#streams.publish()

@@ -127,7 +127,7 @@ export class Site implements AsyncDisposable {
   readonly host = this.client()
   readonly settings: PortalSettings = { ...parseEnv(portalEnv, {}).values, proxySecret: PROXY_SECRET }
   /** What the relays report of viewers. While it is undefined, no relay reports. */
-  viewers: { room: string; id: string; hasVideo: boolean }[] | undefined
+  viewers: { room: string; id: string; hasVideo: boolean; isOnSocket?: boolean }[] | undefined
   portal!: Portal
   connection!: ClientHttp2Session
 
@@ -208,6 +208,7 @@ export class Site implements AsyncDisposable {
     })
     Object.defineProperties(this.portal.relays, {
       passes: { get: () => this.viewers ?? [] },
+      passesOnSocket: { get: () => (this.viewers ?? []).flatMap(({ id, isOnSocket }) => (isOnSocket ? id : [])) },
       passesWithVideo: { get: () => this.viewers?.flatMap(({ id, hasVideo }) => (hasVideo ? id : [])) },
     })
     await this.portal.start()

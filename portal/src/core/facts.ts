@@ -25,6 +25,8 @@ export interface Facts {
   isPassConnected: (id: string) => boolean
   /** Whether video reaches a pass. Undefined = no relay reports at the moment. */
   hasVideo: (id: string) => boolean | undefined
+  /** Whether that video travels on its WebSocket, and not by WebRTC. */
+  isOnSocket: (id: string) => boolean
   /** When video last reached a pass. Infinity = now. */
   videoSeenMs: (id: string) => number
   /** When a room last got input. Undefined = nothing reports it at the moment. */

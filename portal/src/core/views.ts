@@ -11,6 +11,7 @@ import type {
   Named,
   PersonView,
   SessionView,
+  ViewerPath,
   VisitorView,
 } from '@nestri/protocol/library'
 import { departureOf } from './departures.ts'
@@ -137,6 +138,18 @@ export function guestView(state: State, session: Session, visitor: Visitor, fact
 export function graphicsOf(room: string, rooms: Facts['rooms']): { graphics?: GraphicsView } {
   const status = rooms.get(room)
   return status?.step !== 'ended' && status?.graphics ? { graphics: status.graphics } : {}
+}
+
+/** Who gets a session's video, and by which path. For hosts. */
+export function pathsOf(accounts: Accounts, session: Session, facts: Facts): { paths?: ViewerPath[] } {
+  const visitors = session.visitors.flatMap((one) => {
+    const name = one.person === undefined ? guestName(accounts, session, one) : named(accounts, one.person).name
+    return one.phone === undefined ? { id: one.id, name } : []
+  })
+  const paths = [{ id: session.pass, name: namedOwner(accounts, session).name }, ...visitors]
+    .filter(({ id }) => facts.hasVideo(id) === true)
+    .map(({ id, name }): ViewerPath => ({ name, path: facts.isOnSocket(id) ? 'WebSocket' : 'WebRTC' }))
+  return paths.length === 0 ? {} : { paths }
 }
 
 /** What keeps a session from starting, with the names of volumes and machines. For hosts. */

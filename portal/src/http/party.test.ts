@@ -77,3 +77,23 @@ test('visitors learn why their session has ended, and a page of 0.4.0 still gets
   assert.equal(await guest.attempt('read-guest', link), 'ERR_GUEST_LINK')
   assert.equal(await guest.attempt('read-guest', { secret: 'bo', explains: true }), 'ERR_GUEST_LINK')
 })
+
+test('the host sees by which path each viewer gets the video', async () => {
+  await using site = await Site.open()
+  const ada = await site.invite('Ada')
+  await ada.send('play', { game: 'kart' })
+  for (const name of ['Bo', 'Cy']) {
+    await site.invite(name)
+    await ada.send('invite-friend', { person: name.toLowerCase() })
+  }
+  const { room, pass, visitors } = site.world.wishes[0] ?? assert.fail()
+  site.viewers = [
+    { room, id: pass, hasVideo: true },
+    ...visitors.map(({ id }, at) => ({ room, id, hasVideo: at === 0, isOnSocket: at === 0 })),
+  ]
+  site.portal.relays.emit('rooms')
+  assert.deepEqual((await site.host.view('host')).sessions[0]?.paths, [
+    { name: 'Ada', path: 'WebRTC' },
+    { name: 'Bo', path: 'WebSocket' },
+  ])
+})

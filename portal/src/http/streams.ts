@@ -29,7 +29,7 @@ import {
 import { groupsOf } from '../core/people.ts'
 import { linkViews } from '../core/test-sessions.ts'
 import { tokenViews } from '../testers/tokens.ts'
-import { graphicsOf, hintOf, libraryState, namedOwner, personViews, sessionView } from '../core/views.ts'
+import { graphicsOf, hintOf, libraryState, namedOwner, pathsOf, personViews, sessionView } from '../core/views.ts'
 import { isGroupsHeaderUntrusted } from '../sign-in/proxy.ts'
 import type { Services, SignedIn } from './context.ts'
 
@@ -207,6 +207,7 @@ export class Streams implements Disposable {
         ...sessionView(state, session, facts),
         owner: namedOwner(state.accounts, session),
         ...graphicsOf(session.room, facts.rooms),
+        ...pathsOf(state.accounts, session, facts),
         ...hintOf(session.room, facts.rooms),
       })),
       ...(state.play.closing.length > 0 && { isSaving: true }),

@@ -25,6 +25,8 @@ interface Connection {
   rooms: RoomInfo[]
   /** Likewise: the passes that get video there. */
   withVideo: string[]
+  /** Those of them that get it over their WebSocket. */
+  onSocket: string[]
   /** Whether `rooms` is up to date. */
   isWatching: boolean
 }
@@ -58,6 +60,11 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
   get passesWithVideo(): string[] | undefined {
     const all = [...this.#connections.values()]
     return all.some(({ isWatching }) => isWatching) ? all.flatMap(({ withVideo }) => withVideo) : undefined
+  }
+
+  /** Those of `passesWithVideo` that get it over their WebSocket. */
+  get passesOnSocket(): string[] {
+    return [...this.#connections.values()].flatMap(({ onSocket }) => onSocket)
   }
 
   /** The input messages that each room's runner has counted. Rooms without current stats are left out. */
@@ -128,7 +135,15 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
   #connect(relay: RelayAddress): Connection {
     const client = new RelayClient({ ...relay, sign: this.#backend.sign, clock: systemClock })
     const end = new AbortController()
-    const connection: Connection = { client, end, isOpen: false, rooms: [], withVideo: [], isWatching: false }
+    const connection: Connection = {
+      client,
+      end,
+      isOpen: false,
+      rooms: [],
+      withVideo: [],
+      onSocket: [],
+      isWatching: false,
+    }
     const { signal } = end
     const onOpen = (confirm: () => Promise<void>): void => {
       connection.confirmTunnel = confirm
@@ -136,10 +151,11 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
       this.#log.info({ relay: relay.name }, 'relay connected')
       this.emit('open')
     }
-    const onRooms = ({ rooms, passesWithVideo }: RoomList): void => {
+    const onRooms = ({ rooms, passesWithVideo, passesOnSocket = [] }: RoomList): void => {
       connection.rooms = rooms
       // A relay of 0.4.0 says only who is in a room.
       connection.withVideo = passesWithVideo ?? rooms.flatMap(({ passes = [] }) => passes)
+      connection.onSocket = passesOnSocket
       connection.isWatching = true
       this.emit('rooms')
     }

@@ -60,6 +60,7 @@ export class Library extends EventEmitter<Events> {
   /** The passes that get video, as far as `isVideoKnown`. */
   readonly videos: Presence
   isVideoKnown = false
+  passesOnSocket: ReadonlySet<string> = new Set()
   readonly inputs: InputTimes
   /** Whether each room's game is paused, as far as its runner reports. */
   pauses: ReadonlyMap<string, boolean> = new Map()
@@ -134,6 +135,7 @@ export class Library extends EventEmitter<Events> {
       passSeenMs: (id) => this.passes.seenMs(id),
       isPassConnected: (id) => this.passes.isHere(id),
       hasVideo: (id) => (this.isVideoKnown ? this.videos.isHere(id) : undefined),
+      isOnSocket: (id) => this.passesOnSocket.has(id),
       videoSeenMs: (id) => this.videos.seenMs(id),
       lastInputMs: (room) => this.inputs.lastMs(room),
       // A relay keeps the last stats of a runner that is gone.

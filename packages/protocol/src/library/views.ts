@@ -142,9 +142,15 @@ export interface AuditEntry extends Partial<SessionUsage> {
   result: string
 }
 
+/** How a viewer gets the video. A guest link that several people use is one viewer, on `WebSocket` if any of them is. */
+export interface ViewerPath {
+  name: string
+  path: 'WebRTC' | 'WebSocket'
+}
+
 export interface HostView {
   /** Running ones, then the queue. `hint` says what keeps one from starting, and what to do. */
-  sessions: (SessionView & { owner: Named; graphics?: GraphicsView; hint?: string })[]
+  sessions: (SessionView & { owner: Named; graphics?: GraphicsView; hint?: string; paths?: ViewerPath[] })[]
   /** The game of an ended session is still saving. */
   isSaving?: true
   limits: LibraryLimits

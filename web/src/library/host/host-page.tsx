@@ -2,7 +2,7 @@
 // The host's page: its tabs, who plays, and the audit log.
 
 import { graphicsNote, graphicsText, stepText } from '@nestri/protocol/library'
-import type { HostView } from '@nestri/protocol/library'
+import type { HostView, ViewerPath } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { act } from '../data/portal.ts'
 import { store } from '../data/store.ts'
@@ -130,6 +130,14 @@ function Now({ host }: { host: HostView }): VNode {
   )
 }
 
+/** Such as `WebRTC: Ada, Bo`. */
+function pathTexts(paths: readonly ViewerPath[] = []): string[] {
+  return ['WebRTC', 'WebSocket'].flatMap((wanted) => {
+    const names = paths.filter(({ path }) => path === wanted).map(({ name }) => name)
+    return names.length === 0 ? [] : `${wanted}: ${names.join(', ')}`
+  })
+}
+
 function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
   const time = (unixMs: number): string => new Date(unixMs).toLocaleTimeString([], { timeStyle: 'short' })
   return (
@@ -148,6 +156,7 @@ function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
               : endsUnixMs !== undefined && `until ${time(endsUnixMs)}`,
             hint === undefined && progress.detail,
             graphics && graphicsText(graphics),
+            ...pathTexts(progress.paths),
           ]}
           note={hint ?? (graphics && graphicsNote(graphics))}
         >
