@@ -99,3 +99,8 @@ function countVideo(received: Received, openedAtMs: number): (packet: RtpPacket,
 function videoPayloadType(sdp: string): number {
   return Number(/m=video \d+ \S+ (\d+)/.exec(sdp)?.[1] ?? -1)
 }
+
+/** A viewer that takes its media on the WebSocket. */
+export function openSocketViewer(options: ViewerOptions): TestViewer {
+  return new TestViewer({ ...options, onSocket: true })
+}
