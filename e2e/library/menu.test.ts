@@ -4,14 +4,14 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { afterEach, before, describe, test } from 'node:test'
-import type { Page } from 'playwright-core'
+import type { Locator, Page } from 'playwright-core'
 import { openAs, PROFILES } from '../support/browser-profiles.ts'
 import { inDialog, inGameMenu } from '../support/page/game-menu.ts'
 import { endAll, sceneOf } from '../support/library/first-journeys.ts'
 import { openMachineSite } from '../support/library/machine.ts'
 import { click, command, control, inspect, sees, showsGame, until, urlOf } from '../support/library/pages.ts'
 import { isPlayer } from '../support/library/phones.ts'
-import { openTv, signInByCode, unreachable } from '../support/library/remote.ts'
+import { openTv, signInByCode, type Tv, unreachable } from '../support/library/remote.ts'
 import { play } from '../support/library/rom-play.ts'
 import { blocksOf, movedBetween, restingBlocks, twoBlocksRom } from '../support/library/two-blocks.ts'
 import { assertMoves, holdBy } from '../support/library/two-players.ts'
@@ -42,6 +42,59 @@ function pad(page: Page, index: number) {
   }
 }
 
+/** Both halves happen in the page, or a slow test would hold the button. */
+async function tapButton(page: Page): Promise<void> {
+  await page.evaluate(`(async () => {
+    for (const isDown of [true, false]) await new Promise((resolve) => (press(0, 0, isDown), setTimeout(resolve, 60)))
+  })()`)
+}
+
+/** In a gamepad's set-up: holds a button to reach the dialog's buttons, taps to one of them, and holds again. */
+async function chooseByOneButton(page: Page, name: string): Promise<void> {
+  const focused = (text: string): Locator => page.locator('dialog button:focus', { hasText: text })
+  const holdUntil = async (state: 'visible' | 'hidden'): Promise<void> => {
+    await page.waitForTimeout(100)
+    await page.evaluate('press(0, 0, true)')
+    await control(page, 'Continue').waitFor({ state })
+    await page.evaluate('press(0, 0, false)')
+    await page.waitForTimeout(100)
+  }
+  await holdUntil('visible')
+  await inspect(page, 'menu-set-up-choice')
+  await until(name, async () => (await focused(name).isVisible()) || (await tapButton(page), false))
+  await holdUntil('hidden')
+}
+
+/** A remote sets four keys, skips one, finishes, and resets them. */
+async function setsUpKeys({ page, choose, back, showsDialogs, sizes }: Tv): Promise<void> {
+  const keys = async (): Promise<string> => await page.locator('.key-section', { hasText: 'Keyboard' }).innerText()
+  await back()
+  await choose('Controls')
+  assert.doesNotMatch(await page.getByRole('dialog').last().innerText(), /thumb/)
+  await inspect(page, 'menu-tv-controls', sizes)
+  const usual = await keys()
+  await choose('Set up the keys')
+  for (const way of ['Down', 'Up', 'Right', 'Left']) await page.keyboard.press(`Arrow${way}`)
+  await inspect(page, 'menu-keys', sizes)
+  await back()
+  await control(page, 'Continue').waitFor()
+  await inspect(page, 'menu-keys-choice', sizes)
+  await choose('Skip')
+  await sees(page, '6 of 14')
+  await back('history')
+  await control(page, 'Continue').waitFor()
+  await choose('Finish')
+  await until('the new keys', async () => /↓\s*→\s*↑\s*←/.test(await keys()))
+  assert.match(await keys(), /Start\s+Enter/)
+  await choose('Set up the keys')
+  await back()
+  await control(page, 'Continue').waitFor()
+  await choose('Reset', page.getByRole('switch', { name: 'Use the keyboard as a gamepad' }))
+  await until('the usual keys', async () => (await keys()) === usual)
+  await choose('Back to the game')
+  await showsDialogs()
+}
+
 describe('an evening with a cartridge for two', () => {
   const scene = sceneOf(async () => await openMachineSite({ games: [], prepare }))
   const guests: Page[] = []
@@ -66,7 +119,7 @@ describe('an evening with a cartridge for two', () => {
     return page
   }
 
-  test('a friend reads that they wait while a second gamepad is player 2, and plays once it is unplugged', async () => {
+  test('a friend reads that they wait while a second gamepad is player 2, plays once it is unplugged, and reads of a pause', async () => {
     const { host } = scene
     await play(host, game)
     assert.equal(await host.evaluate(() => document.pointerLockElement), null, 'a console leaves the mouse free')
@@ -88,9 +141,15 @@ describe('an evening with a cartridge for two', () => {
     await sees(host, /\d+ ms · 0 % lost/)
     await assertMoves(friend, keys, 'green')
     await inspect(host, 'menu-players')
+
+    await inDialog(host, 'Back', 'Save and load')
+    await sees(friend, 'Host has paused the game')
+    await inspect(friend, 'menu-paused')
+    await inDialog(host, 'Back to the game')
+    await friend.getByText('has paused the game').waitFor({ state: 'detached' })
   })
 
-  test('a gamepad with its D-pad on two axes plays after the set-up, also after a reload', async () => {
+  test('a gamepad with its D-pad on two axes plays after a set-up that it skips, finishes and resets alone', async () => {
     const { host } = scene
     await play(host, game)
     await host.evaluate(PLUG_HAT)
@@ -109,7 +168,12 @@ describe('an evening with a cartridge for two', () => {
       await host.evaluate(`pads[0].axes[${axis}] = 0`)
     }
     await inspect(host, 'menu-set-up')
-    await inDialog(host, 'Finish', 'Set up the keys')
+    await chooseByOneButton(host, 'Skip')
+    await sees(host, '6 of 20')
+    await chooseByOneButton(host, 'Finish')
+    // The bottom button was skipped, and still presses the button that has the focus.
+    await until('the set-up again', async () => (await tapButton(host), await host.locator('.prompt').isVisible()))
+    await inDialog(host, 'Cancel', 'Set up the keys')
     for (const key of ['KeyW', 'KeyS', 'KeyA', 'KeyD']) await host.keyboard.press(key)
     await inDialog(host, 'Finish')
     await host.reload()
@@ -121,6 +185,9 @@ describe('an evening with a cartridge for two', () => {
     const hold = async (way: string, isDown: boolean) =>
       await host.evaluate(`pads[0].axes[6] = ${Number(isDown) * (way === 'Left' ? -1 : 1)}`)
     await assertMoves(host, { hold }, 'red')
+    await inGameMenu(host, 'Controls', 'Set up a gamepad')
+    await chooseByOneButton(host, 'Reset')
+    await sees(host, 'The usual layout is back')
     await host.evaluate(() => localStorage.clear())
   })
 
@@ -130,6 +197,8 @@ describe('an evening with a cartridge for two', () => {
     await play(host, game)
     await command(host, 'edit-game', { game })
     const phone = await join(PROFILES.android)
+    await sees(phone, 'you wait for a turn. You are next')
+    await inspect(phone, 'menu-waits')
     await inGameMenu(host, 'Players', /^Pass the gamepad/)
     const touch = phone.locator('.touch-pad')
     await assertMoves(host, { hold: await holdBy('touch', phone) }, 'red')
@@ -148,13 +217,21 @@ describe('an evening with a cartridge for two', () => {
 
     await inGameMenu(host, 'Players', /^Pass the gamepad/)
     await isPlayer(phone, 1)
+    assert.equal(await host.locator('.seat-action').textContent(), 'Take the gamepad back')
     await inGameMenu(host, 'Players', 'Take the gamepad back')
     await host.locator('.room[data-engaged="true"]').waitFor()
     await assertMoves(host, { hold: await holdBy('keyboard', host) }, 'red')
 
     await click(phone, 'Menu')
     await inDialog(phone, 'Players', 'Ask to play')
-    await inGameMenu(host, 'Hand over')
+    await sees(phone, 'You have asked to play')
+    await inspect(host, 'menu-seat-request')
+    await inGameMenu(host, 'Not now')
+    await sees(phone, 'The answer to your request was: not now')
+    await inspect(phone, 'menu-seat-declined')
+    await click(phone, 'Menu')
+    await inDialog(phone, 'Players', 'Ask to play')
+    await inDialog(host, 'Hand over')
     await isPlayer(phone, 1)
     await inDialog(host, 'Players', 'Take the gamepad back')
     await host.locator('.room[data-engaged="true"]').waitFor()
@@ -162,7 +239,7 @@ describe('an evening with a cartridge for two', () => {
     await inGameMenu(host, 'Save and load', 'Back to the game')
   })
 
-  test('a remote reaches full screen, volume, statistics, states, invitations and the end, and saves in four presses', async () => {
+  test('a remote reaches full screen, volume, keys, statistics, states, invitations and the end, and saves in four presses', async () => {
     const { host, site } = scene
     const tv = await openTv(site.browser, host)
     const { page, choose, back, sizes } = tv
@@ -187,6 +264,16 @@ describe('an evening with a cartridge for two', () => {
     await page.keyboard.press('Enter')
     await page.locator('.state-slots img').waitFor()
     await inspect(page, 'menu-states', sizes)
+    const slot = async (): Promise<string> => await page.locator('.state-slots li').first().innerText()
+    const first = await slot()
+    // The slot shows its time in seconds.
+    await page.waitForTimeout(1_000)
+    await choose('Save Slot 1', 'Replace')
+    await until(
+      'the new state',
+      async () => (await slot()) !== first && (await page.locator('.state-slots img').isVisible()),
+    )
+    assert.equal(await page.locator(':focus').getAttribute('aria-label'), 'Save Slot 1')
     const saved = await blocksOf(page)
     await choose('Back to the game')
     await assertMoves(page, { hold: await holdBy('keyboard', page) }, 'red')
@@ -194,9 +281,14 @@ describe('an evening with a cartridge for two', () => {
     await choose('Save and load', 'Load Slot 1')
     await until('the saved place', async () => movedBetween(saved, await restingBlocks(page)).length === 0)
 
+    await setsUpKeys(tv)
     await back()
     await choose('Settings', 'Lower volume')
+    await page.reload()
+    await showsGame(page)
     assert.equal(await page.locator('#video').evaluate((video: HTMLVideoElement) => video.volume), 0.9)
+    await back()
+    await choose('Settings')
     assert.deepEqual(await unreachable(page), [])
     await inspect(page, 'menu-settings', sizes)
     await choose(page.getByRole('switch', { name: 'Statistics' }))
@@ -211,6 +303,14 @@ describe('an evening with a cartridge for two', () => {
     await page.locator('.tile .cover[data-fit] img[src^="data:image/jpeg"]').waitFor()
     await page.evaluate(async () => await document.exitFullscreen())
     await inspect(page, 'library-still', sizes)
+    await choose('Blocks')
+    const background = await control(page, 'All games').evaluate((button) => getComputedStyle(button).backgroundColor)
+    assert.match(background, /^rgb\(/, "the game's picture does not show through")
+    await sees(page, 'Continues where you stopped')
+    await inspect(page, 'game-still', sizes)
+    await until('no room', async () => (await site.countRooms()) === 0)
+    await command(host, 'read-job', await command(host, 'delete-home', { home: 'host' }))
+    await page.getByText('Continues where you stopped').waitFor({ state: 'detached' })
     assert.deepEqual(tv.errors, [])
   })
 

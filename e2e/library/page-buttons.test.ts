@@ -45,7 +45,7 @@ describe('every button in a game works', { skip: !LONG && 'it runs in npm run ve
   for (const name of ['iPhone', 'iPad', 'tv2023', 'tv2024'] as const)
     test(name, async (t) => {
       const page = await scene.play(PROFILES[name], /Name your/)
-      const isTouch = PROFILES[name].options.hasTouch === true
+      const isTouch = PROFILES[name].hasRemote !== true
       const follow = async (...path: string[]): Promise<void> => {
         await backToMenu(page)
         for (const step of path) {
@@ -73,7 +73,7 @@ describe('every button in a game works', { skip: !LONG && 'it runs in npm run ve
       for (const deep of ['F12', 'Save a screenshot', 'You as player 2', 'Friends can watch'])
         assert.ok(pressed.includes(deep), deep)
 
-      await follow('Controls', isTouch ? 'Gamepad on the screen' : 'Capture the mouse')
+      await follow('Controls', isTouch ? 'Gamepad on the screen' : 'Use the keyboard as a gamepad')
       await follow('Players', 'Just watch')
       await follow('Players', 'Take the seat')
       await follow('Players', 'Phones as gamepads', 'Somebody also plays on this screen', 'Back to the game')

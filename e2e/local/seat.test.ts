@@ -42,6 +42,33 @@ describe('the seat of a player', () => {
     await isFree('the seat')
   })
 
+  test('lets its holder decline a request, which is only hidden if the relay does not offer that', async () => {
+    const page = await openPage(browser, link)
+    await sits(page)
+    const friend = await openPage(browser, link)
+    const ask = async (): Promise<void> =>
+      await friend.getByRole('button', { name: 'Ask to play' }).dispatchEvent('click')
+    await ask()
+    await inGameMenu(page, 'Not now')
+    await friend.getByText('The answer to your request was: not now').waitFor()
+
+    // As behind a relay of 0.4.0.
+    await page.evaluate(() => {
+      const parse = JSON.parse.bind(JSON)
+      JSON.parse = (text): unknown => parse(text.replace(/"canDecline":true,|,"canDecline":true/, ''))
+    })
+    await ask()
+    await inDialog(page, 'Not now')
+    await page.getByText('wants to play').waitFor({ state: 'detached' })
+    await friend.waitForTimeout(500)
+    assert.equal(await friend.locator('.seat-note').textContent(), 'Asked')
+    for (const one of [friend, page]) {
+      await one.close()
+      await one.context().close()
+    }
+    await isFree('the seat')
+  })
+
   test('lets its holder copy a different link for each friend, and remove one of them', async () => {
     const page = await openPage(browser, link)
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])

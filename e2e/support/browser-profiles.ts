@@ -8,6 +8,8 @@ export interface BrowserProfile {
   options: BrowserContextOptions
   /** Paths from `window`, such as `Array.prototype.toSorted`. */
   lacks: readonly string[]
+  /** Its pointer is coarse, as a finger is, but it has no touch points. */
+  hasRemote?: true
 }
 
 function members(owner: string, names: string): string[] {
@@ -15,7 +17,8 @@ function members(owner: string, names: string): string[] {
 }
 
 const TOUCH = { hasTouch: true, isMobile: true }
-const TV = { viewport: { width: 960, height: 540 } }
+/** Only the emulation of touch makes Chromium's pointer coarse. */
+const TV = { options: { viewport: { width: 960, height: 540 }, hasTouch: true }, hasRemote: true } as const
 const NOT_ON_IPAD = [
   ...members('Document.prototype', 'pointerLockElement exitPointerLock'),
   'Element.prototype.requestPointerLock',
@@ -44,8 +47,8 @@ export const PROFILES: Readonly<Record<'android' | 'iPhone' | 'iPad' | 'tv2023' 
   android: { options: { ...TOUCH, viewport: { width: 740, height: 360 } }, lacks: [] },
   iPhone: { options: { ...TOUCH, viewport: { width: 390, height: 664 } }, lacks: [...NOT_ON_IPAD, ...FULL_SCREEN] },
   iPad: { options: { ...TOUCH, viewport: { width: 1024, height: 700 } }, lacks: NOT_ON_IPAD },
-  tv2023: { options: TV, lacks: AFTER_CHROMIUM_94 },
-  tv2024: { options: TV, lacks: AFTER_CHROMIUM_108 },
+  tv2023: { ...TV, lacks: AFTER_CHROMIUM_94 },
+  tv2024: { ...TV, lacks: AFTER_CHROMIUM_108 },
 }
 
 /** Opens `link` on a device of its own, without a gamepad. `errors` collects the page's uncaught errors. */
@@ -61,6 +64,7 @@ export async function openAs(
   page.on('pageerror', (error) => errors.push(error.stack ?? String(error)))
   logPage(page)
   await page.addInitScript(removeFeatures, profile.lacks)
+  if (profile.hasRemote) await page.addInitScript("Object.defineProperty(navigator, 'maxTouchPoints', { value: 0 })")
   await page.goto(link)
   return { page, errors }
 }

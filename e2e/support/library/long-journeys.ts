@@ -202,7 +202,7 @@ export function longJourneys(scene: Scene): void {
     await using guest = await openDevice(site.browser, await kim.getByLabel('Link', { exact: true }).inputValue())
     await showsGame(guest)
     await click(kim, 'Done', /^Remove \w+ \w+$/, 'Back to the game')
-    await sees(guest, 'guest link was withdrawn')
+    await sees(guest, 'Your friend has removed you')
     await click(lee, 'Watch')
     await showsGame(lee)
     await inGameMenu(lee, 'Players', 'Ask to play along')
