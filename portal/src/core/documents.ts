@@ -213,7 +213,7 @@ export const sessionsDocument = v.object({
   closing: v.array(v.pick(session, ['person', 'room', 'usesHostHome', 'test'])),
   /** The id of the last unattended installer that was started, which is not started again. */
   startedInstaller: v.exactOptional(v.string()),
-  /** See departures.ts. The oldest first. */
+  /** Why visitors are out, the oldest first. `who` is a member's handle, or the hash of a guest's secret. */
   departures: v.exactOptional(v.array(v.object({ who: v.string(), room: v.string(), reason: v.picklist(DEPARTURES) }))),
   ended: v.array(
     v.object({

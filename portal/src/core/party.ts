@@ -6,7 +6,6 @@ import { NestriError } from '@nestri/protocol'
 import { MAX_GUEST_NAME_CHARS, PARTY_DAYS } from '@nestri/protocol/library'
 import type { CommandBody, CommandResult, Named } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
-import { noteDepartures } from './departures.ts'
 import { deviceId } from './devices.ts'
 import type { Caller } from './devices.ts'
 import type { Accounts, Person, Play, Session, State } from './documents.ts'
@@ -15,7 +14,7 @@ import type { Facts } from './facts.ts'
 import { maySee } from './people.ts'
 import { hasMinutes } from './playing-along.ts'
 import { sessionOf } from './sessions.ts'
-import { addVisitor, everybodyOf, guestOf, isOwnerHere, keepVisitors, openParty } from './visitors.ts'
+import { addVisitor, everybodyOf, guestOf, isOwnerHere, keepVisitors, noteDepartures, openParty } from './visitors.ts'
 
 /** Leaves the owner a list that they can read, whoever has the link. */
 const MAX_ASKING_GUESTS = 8

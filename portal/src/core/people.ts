@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// People: their handles, roles and invites, and which games they see.
+// People: their handles, roles and invites, which games they see, and which they have played.
 
 import { createHash } from 'node:crypto'
 import { NestriError } from '@nestri/protocol'
-import { admits, commonAudience, groupKey } from '@nestri/protocol/library'
+import { admits, ANY_GAME, commonAudience, groupKey, UNKNOWN_GAME } from '@nestri/protocol/library'
 import type { Audience, CommandBody, CommandResult } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
 import type { Game } from '../backend.ts'
@@ -14,6 +14,7 @@ import { DAY_MS, newSecret, refusal } from './facts.ts'
 import type { Facts } from './facts.ts'
 
 const INVITE_MS = 7 * DAY_MS
+const MAX_RECENT_GAMES = 6
 /** Those of a provider's people, and of testers. */
 const RESERVED_HANDLE = /^(id-[a-f\d]{20}|tester-[a-f\d]{16})$/
 
@@ -193,4 +194,23 @@ function freeHandle(accounts: Accounts, name: string, homes: readonly string[] =
 
 function hexOf(text: string, digits: number): string {
   return createHash('sha256').update(text).digest('hex').slice(0, digits)
+}
+
+/** Puts a game first among the person's recent ones, when its session is ready. */
+export function notePlayed(person: Person, game: string): void {
+  person.recent = [...new Set([game, ...person.recent])].slice(0, MAX_RECENT_GAMES)
+  keepChanged(person, (id) => id !== game && person.savesChanged?.includes(id) === true)
+}
+
+/** Call it when something other than playing has changed or taken the saves of these games, by default of all. */
+export function noteChangedSaves(person: Person | undefined, games: readonly string[] = [ANY_GAME]): void {
+  if (person === undefined) return
+  const isAll = games.includes(ANY_GAME) || games.includes(UNKNOWN_GAME)
+  keepChanged(person, (id) => isAll || [...games, ...(person.savesChanged ?? [])].includes(id))
+}
+
+function keepChanged(person: Person, isChanged: (game: string) => boolean): void {
+  const changed = person.recent.filter(isChanged)
+  if (changed.length > 0) person.savesChanged = changed
+  else delete person.savesChanged
 }

@@ -4,7 +4,6 @@
 import { NestriError } from '@nestri/protocol'
 import type { CommandBody, PlayerScreen } from '@nestri/protocol/library'
 import type { Game } from '../backend.ts'
-import { noteDepartures } from './departures.ts'
 import type { Person, Play, Session, State } from './documents.ts'
 import { MINUTE_MS, newPassId, refusal } from './facts.ts'
 import type { End, Facts } from './facts.ts'
@@ -14,7 +13,7 @@ import { count, countedUntilMs, leftTodayMs } from './minutes.ts'
 import { findPerson, maySee } from './people.ts'
 import { countedTestUntilMs, countTest, testEndOf } from './test-links.ts'
 import { testProgress, usageOf } from './usage.ts'
-import { everybodyOf } from './visitors.ts'
+import { everybodyOf, noteDepartures } from './visitors.ts'
 
 const MAX_ENDED = 100
 const MAX_DETAIL_CHARS = 400

@@ -14,7 +14,6 @@ import type {
   ViewerPath,
   VisitorView,
 } from '@nestri/protocol/library'
-import { departureOf } from './departures.ts'
 import { deviceId, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
 import type { Accounts, Person, Session, State, Visitor } from './documents.ts'
@@ -28,7 +27,7 @@ import { findPerson, maySee } from './people.ts'
 import { showingDevice } from './phones.ts'
 import { maxSessions, sessionOf } from './sessions.ts'
 import { ownerOf, testerName } from './test-links.ts'
-import { accessOf, findVisitor, guestName, openParty, outsideOf } from './visitors.ts'
+import { accessOf, departureOf, findVisitor, guestName, openParty, outsideOf } from './visitors.ts'
 
 /** How long before a session ends by itself its visitors are told. */
 const WARNING_MS = 2 * MINUTE_MS

@@ -3,10 +3,9 @@
 
 import { NestriError, viewerName } from '@nestri/protocol'
 import type { Role } from '@nestri/protocol'
-import { GUEST_SUFFIX } from '@nestri/protocol/library'
+import { type Departure, GUEST_SUFFIX } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
 import type { Game } from '../backend.ts'
-import { noteDepartures } from './departures.ts'
 import { deviceId, isHost, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
 import type { Accounts, Device, Person, Play, Session, State, Visitor } from './documents.ts'
@@ -16,6 +15,8 @@ import { isSandboxed } from './games.ts'
 import { findPerson, maySee } from './people.ts'
 
 const MAX_VISITORS = 32
+/** Pages ask within seconds why they are out, so only the latest reasons are needed. */
+const MAX_DEPARTURES = 100
 /** A party's guests leave when its owner has been away for this long. A reload or a restart takes less. */
 const OWNER_AWAY_MS = 2 * MINUTE_MS
 /** How long after leaving the game an open library counts as its owner's presence. A TV may show it all night. */
@@ -220,4 +221,22 @@ export function addVisitor(session: Session, visitor: Visitor, isForced = false)
     throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_VISITORS} visitors and guest links in one session` })
   session.visitors.push(visitor)
   return visitor
+}
+
+/** Remembers why these visitors are out, so that their pages can say it. No code that grants access reads this. */
+export function noteDepartures(play: Play, { room }: Session, visitors: readonly Visitor[], reason: Departure): void {
+  const added = visitors.filter(({ isRemoved }) => isRemoved !== true).map((one) => ({ who: keyOf(one), room, reason }))
+  if (added.length === 0) return
+  const others = (play.departures ?? []).filter(({ who }) => !added.some((one) => one.who === who))
+  play.departures = [...others, ...added].slice(-MAX_DEPARTURES)
+}
+
+/** @param who a member's handle, or the hash of a guest's secret */
+export function departureOf({ departures }: Play, who: string): { sessionId: string; reason: Departure } | undefined {
+  const found = departures?.find((one) => one.who === who)
+  return found && { sessionId: found.room, reason: found.reason }
+}
+
+function keyOf(visitor: Visitor): string {
+  return visitor.person ?? (visitor.phone ?? visitor.guest ?? visitor).hash ?? ''
 }
