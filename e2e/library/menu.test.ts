@@ -60,6 +60,7 @@ async function chooseByOneButton(page: Page, name: string): Promise<void> {
     await page.waitForTimeout(100)
   }
   await holdUntil('visible')
+  assert.equal(await focused('Continue').evaluate((button) => getComputedStyle(button).outlineStyle), 'solid')
   await inspect(page, 'menu-set-up-choice')
   await until(name, async () => (await focused(name).isVisible()) || (await tapButton(page), false))
   await holdUntil('hidden')

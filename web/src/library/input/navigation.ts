@@ -41,11 +41,15 @@ export function holdGamepads(): () => void {
   return () => void setTimeout(() => (areGamepadsHeld = false), REPEAT_MS.first)
 }
 
+/** Browsers draw no focus ring after a script's focus() unless a key was used last. This lasts until somebody points. */
+export function showFocusRing(): void {
+  document.documentElement.dataset['gamepad'] = ''
+}
+
 /** For a gamepad of unknown layout: a tap moves to the top dialog's next button, and a hold presses the one that has the focus. */
 export function operateByOneButton(gesture: Gesture): void {
   const buttons = [...(topDialog()?.querySelectorAll('button') ?? [])]
   const at = buttons.findIndex((button) => button === document.activeElement)
-  document.documentElement.dataset['gamepad'] = ''
   if (gesture === 'hold') buttons[at]?.click()
   else buttons[(at + 1) % buttons.length]?.focus()
 }
@@ -91,8 +95,7 @@ function pollGamepads(onLeave: () => void): void {
       if (areGamepadsHeld) due.set(action, Infinity)
       if (areGamepadsHeld || nowMs < atMs) continue
       due.set(action, SINGLE.includes(action) ? Infinity : nowMs + REPEAT_MS[atMs === 0 ? 'first' : 'next'])
-      // Browsers draw no focus ring after a script's focus() unless a key was used last.
-      document.documentElement.dataset['gamepad'] = ''
+      showFocusRing()
       if (document.hasFocus()) run(action, onLeave)
     }
     setTimeout(poll, physicalGamepads().length > 0 ? POLL_MS : REPEAT_MS.next)

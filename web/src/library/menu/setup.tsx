@@ -10,7 +10,7 @@ import { MENU_KEY } from '../../room/input/input-capture.ts'
 import { GAMEPAD_KEYS, type KeyBindings, withKeys } from '../../room/input/keyboard-gamepad.ts'
 import { ownKeys, setupOf, storeKeys, storeSetup } from '../../room/input/setups.ts'
 import { notify } from '../data/store.ts'
-import { holdGamepads, operateByOneButton } from '../input/navigation.ts'
+import { holdGamepads, operateByOneButton, showFocusRing } from '../input/navigation.ts'
 import { Button } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 
@@ -81,6 +81,7 @@ function useSetupRun(isChoosing: boolean, onGesture: (gesture: Gesture) => void)
 function GamepadSetup({ onClose }: { onClose: () => void }): VNode {
   const [isChoosing, setChoosing] = useState(false)
   const onGesture = (gesture: Gesture): void => {
+    showFocusRing()
     if (isChoosing) operateByOneButton(gesture)
     else if (gesture === 'hold') setChoosing(true)
   }
