@@ -99,12 +99,17 @@ for (const [name, relay] of Object.entries({ origin, edge })) {
     await player.playing()
     for (const [index, on] of [true, false].entries()) {
       player.useSocket(on)
-      await (on ? watching(player) : player.playing(100))
+      await (on ? watching(player) : player.answerOffer().then(async () => await player.playing(100)))
       await drive(player, publisher)
+      // The runner releases a viewer's keys when one of its streams closes. A page's retries must not cause that.
+      const closed = () => publisher.messages.filter(({ type }) => type === 'input-stream-closed').length
+      const before = closed()
+      if (on) player.send({ type: 'restart', reason: 'another try' })
       const key = encodeInput({ type: 'key', code: 2, pressed: true, seq: 1e6 + index })
       await player.input('input', key)
       await drive(player, publisher)
-      await player.playing(30)
+      await (on ? watching(player) : player.playing(30))
+      assert.equal(closed(), before)
       assert.equal(publisher.inputs.filter(({ bytes }) => Buffer.compare(bytes, key) === 0).length, 1)
     }
     const { length } = player.frames
@@ -129,6 +134,20 @@ test('a viewer who stops reading is sent little, costs no key frame, and goes on
   assert.ok(resumed() - before < 30, `${resumed() - before} frames were queued`)
   assert.ok(assertDecodable(stalled) >= 1)
   assertDecodable(player)
+})
+
+test("a runner's flood of echoes is cut off, and later ones arrive", async () => {
+  using publisher = await publish('flood')
+  using player = await join(origin, 'flood', 'player')
+  await echo(publisher, player)
+  const copied = new Uint8Array(10 + 16 * 1024)
+  const hasCopied = () => (publisher.echo(copied), player.echoes.some(({ length }) => length === copied.length))
+  await waitFor(hasCopied, { what: 'a piece of copied text', deadlineMs: 10_000, everyMs: 200 })
+  const startMs = performance.now()
+  for (let i = 0; i < 20_000; i++) publisher.echo(new Uint8Array(8))
+  await watching(player, 45)
+  await echo(publisher, player)
+  assert.ok(player.echoes.length < 500 + (performance.now() - startMs) / 2, `${player.echoes.length} echoes`)
 })
 
 test('spectators beyond the limit are refused and stay connected, while players and gamepads still get in', async () => {

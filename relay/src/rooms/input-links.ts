@@ -18,8 +18,6 @@ export class InputLinks {
   readonly #log: Logger
   readonly #players = new Map<string, PlayerMedia>()
   #target: InputTarget | undefined
-  /** A viewer can return to a connection that still reaches the target, whose input would then arrive twice. */
-  #linked = new WeakSet<PlayerMedia>()
 
   constructor(log: Logger) {
     this.#log = log
@@ -28,7 +26,6 @@ export class InputLinks {
   /** Input goes to `target` from now on (undefined = nowhere). */
   use(target: InputTarget | undefined): void {
     this.#target = target
-    this.#linked = new WeakSet()
     if (target === undefined) return
     for (const [viewer, media] of this.#players) this.#link(viewer, media, target)
   }
@@ -44,8 +41,6 @@ export class InputLinks {
   }
 
   #link(viewer: string, media: PlayerMedia, target: InputTarget): void {
-    if (this.#linked.has(media)) return
-    this.#linked.add(media)
     for (const channel of ['input', 'motion'] as const) {
       const producer = media[channel]
       if (producer === undefined || producer.closed) continue

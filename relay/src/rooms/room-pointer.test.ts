@@ -72,6 +72,15 @@ test('the pointer is in the video from when a viewer joins until it has said tha
   assert.deepEqual([room.orders(), room.player.take(), spectator.take()], [[true], [MOVED], [NONE, MOVED]])
 })
 
+test('another relay gets each update once for all of its viewers', () => {
+  const room = new TestRoom()
+  const edge = new Peer<RelayToViewer>('edge')
+  const far = ['a', 'b'].map((id) => Object.assign(room.join(id), { edge }))
+  for (const viewer of far) room.ask(viewer, false)
+  room.pointer.onUpdate(room.runner, MOVED)
+  assert.deepEqual([edge.take(), ...far.map((viewer) => viewer.take())], [[MOVED], [NONE], [NONE]])
+})
+
 test('pages draw the pointer again when a viewer who cannot has left', () => {
   const room = new TestRoom()
   room.join('moonlight')

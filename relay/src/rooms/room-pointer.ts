@@ -11,7 +11,7 @@ export const MAX_DRAWING_VIEWERS = 32
 export const IMAGE_CHARS_PER_SECOND = 65_536
 const IMAGE_BURST_MS = 6_000
 
-type Viewer = Pick<RoomViewer, 'id' | 'traits' | 'send'>
+type Viewer = Pick<RoomViewer, 'id' | 'traits' | 'send' | 'edge'>
 type Runner = Pick<RoomRunner, 'send'>
 
 /** As much of a room as its pointer needs. */
@@ -20,6 +20,11 @@ export interface PointedRoom {
   readonly runner: Runner | undefined
   readonly stats: Pick<StreamStats, 'sendsPointer'> | null
   seatOf: (viewer: string) => number | undefined
+}
+
+/** Another relay is told once for all of its viewers, because its link has a limit of messages. */
+function send(viewers: readonly Viewer[], update: PointerUpdate): void {
+  for (const peer of new Set(viewers.map((viewer) => viewer.edge ?? viewer))) peer.send(update)
 }
 
 export class RoomPointer {
@@ -47,7 +52,7 @@ export class RoomPointer {
     const paidMs = Math.max(this.#imagesPaidMs, nowMs) + costMs
     if (this.#active?.runner !== runner || paidMs - nowMs > IMAGE_BURST_MS) return
     this.#imagesPaidMs = paidMs
-    for (const viewer of this.#active.viewers) viewer.send(update)
+    send(this.#active.viewers, update)
   }
 
   /**
@@ -60,7 +65,7 @@ export class RoomPointer {
     const isWanted = runner !== undefined && stats?.sendsPointer === true && this.#areDrawing(viewers)
     if (this.#active !== undefined && (!isWanted || this.#active.runner !== runner)) {
       this.#active.runner.send({ type: 'send-pointer', on: false })
-      for (const viewer of this.#active.viewers) viewer.send({ type: 'pointer' })
+      send(this.#active.viewers, { type: 'pointer' })
       this.#active = undefined
     }
     if (!isWanted) return

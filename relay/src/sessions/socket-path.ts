@@ -30,11 +30,9 @@ export class SocketPath {
   }
 
   /** @throws {NestriError} ERR_SOCKET_VIEWERS */
-  async turnOn(joined: Joined): Promise<void> {
-    const { room, viewer } = joined
+  turnOn({ room, viewer }: Joined): void {
     // A phone that is only a gamepad gets no video, so it needs no place.
     this.#leavePlace ??= viewer.traits?.inputOnly === true ? () => undefined : this.#places.take(room.name, viewer.role)
-    await this.#open(joined)
   }
 
   turnOff(): void {
@@ -47,7 +45,7 @@ export class SocketPath {
   /** Sends `source` from now on, if the path is on. */
   async follow(joined: Joined, source: MediaSource): Promise<void> {
     if (!this.isOn) return
-    const media = await this.#open(joined)
+    const media = await this.open(joined)
     if (media.closed || media.attached === source) return
     await media.attach(source).catch((error: unknown) => {
       // The room has announced the end of the source, and that step waits in the queue.
@@ -72,7 +70,7 @@ export class SocketPath {
   }
 
   /** Returns the open media. It is opened anew after its media worker has died. */
-  async #open({ room, viewer }: Joined): Promise<SocketMedia> {
+  async open({ room, viewer }: Joined): Promise<SocketMedia> {
     if (this.#media?.closed === false) return this.#media
     const options = { player: viewer.role === 'player', inputOnly: viewer.traits?.inputOnly === true }
     const media = await room.media.openSocket({ ...options, socket: this.#socket })

@@ -61,6 +61,7 @@ export class ViewerSession {
   readonly #queue: SerialQueue
   readonly #openedAtMs: number = performance.now()
   #hasHello = false
+  #drawsPointer = false
   #playerNumber: number | undefined
   #joined: Joined | undefined
   #unwatchAccess: (() => void) | undefined
@@ -111,6 +112,7 @@ export class ViewerSession {
       throw new NestriError('ERR_MESSAGE_ORDER', { type: message.type })
     }
     this.#hasHello = true
+    this.#drawsPointer ||= message.type === 'draw-pointer'
     if (!this.#queue.add(() => this.#handle(message))) throw new NestriError('ERR_RATE', { limit: 'fewer' })
   }
 
@@ -219,6 +221,8 @@ export class ViewerSession {
   }
 
   #send(message: RelayToViewer): void {
+    // An edge passes the pointer to all of its viewers.
+    if (message.type === 'pointer' && !this.#drawsPointer) return
     if (message.type === 'room-state') this.#quietMove.pass(message.state, () => this.#socket.send(message))
     else this.#socket.send(message)
   }
@@ -275,16 +279,18 @@ export class ViewerSession {
       this.#addMedia()
       return this.#deps.registry.reportVideo(joined.grant.room)
     }
+    const wasOn = this.#socketPath.isOn
     try {
-      await this.#socketPath.turnOn(joined)
+      this.#socketPath.turnOn(joined)
     } catch (error) {
       if (!(error instanceof NestriError)) throw error
       return this.#socket.refuse(error, { final: false })
     }
+    // The room has this connection's input, so its later end would release the keys that are held on the socket.
+    if (!wasOn) this.#webRtc.drop(false)
+    await this.#socketPath.open(joined)
     this.#socket.send({ type: 'socket-media', on })
-    const { source } = joined.room.media
-    if (source?.closed === false && this.#offerGate.admits(source, joined.viewer))
-      await this.#socketPath.follow(joined, source)
+    await this.#negotiate()
   }
 
   /** Gives the room the connection that carries the viewer's input and sets its bitrate. */

@@ -6,12 +6,18 @@ import { encodeSocketMessage, HEADER_EXTENSIONS } from '@nestri/protocol'
 import type { DecoderName } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { Consumer, DirectTransport, Producer, Router } from 'mediasoup/types'
+import { fullBucket, takeToken } from '../flow/token-bucket.ts'
 import { depacketize } from '../socket/depacketize.ts'
 import { FrameAssembler } from '../socket/frame-assembler.ts'
 import { readRtpPacket } from '../socket/rtp-packet.ts'
 import type { RtpPacket } from '../socket/rtp-packet.ts'
 import type { SocketPacket } from '../socket/socket-sender.ts'
 import { viewerCapabilities, withoutTransportFeedback } from './router-codecs.ts'
+import { throttled } from './throttled.ts'
+
+/** Above what real streams have: 200 Mbit/s, and Opus packets of 2.5 ms. */
+const PACKETS_PER_SECOND = { video: 25_000, audio: 500 }
+const FRAME_RATE = { perSecond: 300, burst: 300 }
 
 type Listener = (packet: SocketPacket) => void
 
@@ -81,7 +87,8 @@ export class MediaTaps {
       })
       const { headerExtensions = [] } = consumer.rtpParameters
       const captureTimeId = headerExtensions.find(({ uri }) => uri === HEADER_EXTENSIONS.absCaptureTime.uri)?.id
-      consumer.on('rtp', (bytes) => onPacket(readRtpPacket(bytes, captureTimeId)))
+      const onRtp = (bytes: Buffer): void => onPacket(readRtpPacket(bytes, captureTimeId))
+      consumer.on('rtp', throttled(consumer, PACKETS_PER_SECOND[producer.kind], onRtp))
       await consumer.resume()
       return { transport, consumer }
     } catch (error) {
@@ -98,10 +105,15 @@ function audioPackets({ timestamp, payload }: RtpPacket): SocketPacket[] {
 
 function videoPackets(decoder: DecoderName): (packet: RtpPacket) => SocketPacket[] {
   const assembler = new FrameAssembler()
-  let wasMalformed = false
+  let bucket = fullBucket(FRAME_RATE, performance.now())
+  let wasDropped = false
   return (packet) =>
     assembler.add(packet, performance.now()).flatMap(({ packets, followsLoss }): SocketPacket[] => {
-      const isAfterLoss = followsLoss || wasMalformed
+      const isAfterLoss = followsLoss || wasDropped
+      const left = takeToken(bucket, FRAME_RATE, performance.now())
+      wasDropped = true
+      if (left === undefined) return []
+      bucket = left
       try {
         const frame = depacketize(
           decoder,
@@ -110,11 +122,10 @@ function videoPackets(decoder: DecoderName): (packet: RtpPacket) => SocketPacket
         const rtpTimestamp = packets.at(-1)?.timestamp ?? 0
         const capturedAtMs = packets.find((one) => one.capturedAtMs !== 0)?.capturedAtMs ?? 0
         const bytes = encodeSocketMessage({ type: 'video', decoder, rtpTimestamp, capturedAtMs, ...frame })
-        wasMalformed = false
+        wasDropped = false
         return [{ kind: frame.isKey ? 'key' : 'delta', bytes, followsLoss: isAfterLoss }]
       } catch (error) {
         if (!(error instanceof RangeError)) throw error
-        wasMalformed = true
         return []
       }
     })

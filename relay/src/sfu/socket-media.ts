@@ -11,6 +11,12 @@ import type { BinarySocket } from '../socket/socket-sender.ts'
 import type { MediaSource } from './media-source.ts'
 import type { MediaTaps, Tapped } from './media-taps.ts'
 import type { LineMedia, PlayerMedia, VideoControl } from './player-media.ts'
+import { throttled } from './throttled.ts'
+
+/** One for each frame, and the pieces of a copied text. */
+const ECHOES_PER_SECOND = 500
+/** A piece of a copied text has 16 KiB and a header. */
+const MAX_ECHO_BYTES = 17 * 1024
 
 export interface SocketMediaOptions {
   socket: BinarySocket
@@ -89,7 +95,10 @@ export class SocketMedia implements LineMedia, PlayerMedia, VideoControl {
     this.#echo?.close()
     if (!player || source.echo === undefined) return
     this.#echo = await this.#transport.consumeData({ dataProducerId: source.echo.id })
-    this.#echo.on('message', (data) => socket.sendBinary(encodeSocketMessage({ type: 'echo', data })))
+    const onEcho = (data: Buffer): void => {
+      if (data.length <= MAX_ECHO_BYTES) socket.sendBinary(encodeSocketMessage({ type: 'echo', data }))
+    }
+    this.#echo.on('message', throttled(this.#echo, ECHOES_PER_SECOND, onEcho))
   }
 
   /** Lets the player's input through, or stops it. */

@@ -45,6 +45,8 @@ const H265: NalFormat = {
   parameterSet: 33,
   keyTypes: [16, 17, 18, 19, 20, 21],
 }
+/** NAL units or OBUs of one frame. Encoders make a few dozen, and each costs time. */
+export const MAX_UNITS = 256
 const START_CODE = Buffer.from([0, 0, 0, 1])
 const FRAGMENT_START = 0x80
 
@@ -64,7 +66,9 @@ export function depacketize(decoder: DecoderName, payloads: readonly Buffer[]): 
 function annexBFrame(format: NalFormat, payloads: readonly Buffer[]): Frame {
   const parts: Buffer[] = []
   const types = new Set<number>()
+  let count = 0
   const begin = (unit: Buffer): void => {
+    assertFew(++count)
     types.add(format.typeOf(unit))
     parts.push(START_CODE, unit)
   }
@@ -81,6 +85,10 @@ function annexBFrame(format: NalFormat, payloads: readonly Buffer[]): Frame {
   }
   const isKey = types.has(format.parameterSet) && format.keyTypes.some((type) => types.has(type))
   return { isKey, data: Buffer.concat(parts) }
+}
+
+function assertFew(units: number): void {
+  if (units > MAX_UNITS) throw new RangeError('a frame has too many units')
 }
 
 function vp8Frame(payloads: readonly Buffer[]): Frame {
@@ -107,7 +115,7 @@ function av1Frame(payloads: readonly Buffer[]): Frame {
       const { value, end } = index === count ? { value: payload.length - at, end: at } : readLeb128(payload, at)
       at = end + value
       if (index === 1 && header & AV1.continuesObu) obus.at(-1)?.push(payload.subarray(end, at))
-      else obus.push([payload.subarray(end, at)])
+      else assertFew(obus.push([payload.subarray(end, at)]))
     }
   }
   const data = Buffer.concat([TEMPORAL_DELIMITER, ...obus.flatMap((parts) => withSize(Buffer.concat(parts)))])

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { DECODER_NAMES } from '@nestri/protocol'
-import { depacketize } from './depacketize.ts'
+import { depacketize, MAX_UNITS } from './depacketize.ts'
 import { FrameAssembler, LOSS_AFTER_MS, MAX_PACKETS } from './frame-assembler.ts'
 
 const packetOf = (sequence: number, timestamp: number, isLast: boolean) => {
@@ -61,6 +61,14 @@ test('a frame without an end is dropped at the limit', () => {
   const assembler = new FrameAssembler()
   for (let i = 0; i <= MAX_PACKETS; i++) assert.deepEqual(assembler.add(packetOf(i, 0, i === MAX_PACKETS), 0), [])
   assert.equal(assembler.add(packetOf(MAX_PACKETS + 1, 1, true), 0)[0]?.followsLoss, true)
+})
+
+test('a frame of countless tiny units is refused', () => {
+  const units = (header: number, unit: number[]) => [
+    Buffer.from([header, ...Array.from({ length: MAX_UNITS + 1 }, () => unit).flat()]),
+  ]
+  assert.throws(() => depacketize('h264', units(24, [0, 1, 1])), /too many units/)
+  assert.throws(() => depacketize('av1', units(0, [1, 0x30])), /too many units/)
 })
 
 test('malformed payloads throw a RangeError or give a frame of about their size', async () => {
