@@ -130,7 +130,7 @@ async function restart(site: Site, owner: Page, ada: Page, guest: Page): Promise
   await drawsGame(ada)
   await site.restart()
   await sees(guest, 'Nobody plays right now')
-  for (const page of [owner, ada, guest]) await sees(page, 'ended while the library was offline')
+  for (const page of [owner, ada, guest]) await sees(page, 'The host may have restarted the server')
   await inspect(owner, 'party-restarted')
   await pressPlay(owner, 'First')
   await drawsGame(owner)

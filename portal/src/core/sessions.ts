@@ -162,7 +162,8 @@ export function endSession({ accounts, play }: State, session: Session, end: End
 function noteVisitorsOut(play: Play, session: Session, { reason }: End, next: Session | undefined): void {
   const following = next === undefined ? [] : everybodyOf(next).map(({ id }) => id)
   const leaving = everybodyOf(session).filter(({ id }) => !following.includes(id))
-  noteDepartures(play, session, leaving, next === undefined ? reason : 'left-behind')
+  const isOtherGame = next !== undefined && next.game !== session.game
+  noteDepartures(play, session, leaving, isOtherGame ? 'left-behind' : reason)
 }
 
 function detailFor(owner: Person | undefined, { detail, isMaintenance }: End): { detail?: string } {

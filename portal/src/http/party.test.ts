@@ -69,6 +69,15 @@ test('visitors learn why their session has ended, and a page of 0.4.0 still gets
   const [ada, bo, guest] = [await site.invite('Ada'), await site.invite('Bo'), site.client()]
   await ada.send('play', { game: 'kart' })
   await ada.send('invite-friend', { person: 'bo' })
+  const earlier = await ada.send('guest-link', { role: 'player' })
+  await ada.send('play', { game: 'kart', restart: site.world.wishes[0]?.room ?? '', keepGroup: true })
+  assert.equal(
+    (await guest.send('read-guest', { ...earlier, explains: true })).departure,
+    'left',
+    'it is the same game',
+  )
+  site.world.operate()
+  await ada.send('dismiss', {})
   const link = await ada.send('guest-link', { role: 'player' })
   const { session } = await ada.view('state')
   await site.host.send('end-session', { person: 'ada' })

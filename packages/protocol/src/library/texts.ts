@@ -25,7 +25,7 @@ const END_TEXTS: Readonly<Record<EndReason, string>> = {
   failed: "has stopped. The host's page has the details.",
 }
 
-/** For a visitor. `offline`: their page has found the session gone after an outage, and the portal knows no reason. */
+/** For a visitor. `offline`: their page has found the visit over after an outage, and the portal knows no reason. */
 export const DEPARTURE_TEXTS: Readonly<Record<Departure | 'offline', string>> = {
   declined: 'Your friend said not now.',
   dismissed: 'Your friend has removed you from the session.',
@@ -38,7 +38,7 @@ export const DEPARTURE_TEXTS: Readonly<Record<Departure | 'offline', string>> = 
   host: 'The host has ended the session.',
   removed: "The game is no longer in your friend's library.",
   failed: 'The game has stopped because of an error.',
-  offline: 'The session ended while the library was offline. The host may have restarted it.',
+  offline: 'Your visit ended while this page could not reach the library. The host may have restarted the server.',
 }
 
 const ENDING_TEXTS: Readonly<Record<Ending['reason'], string>> = {

@@ -84,7 +84,7 @@ function Ended({ ended, isClosed }: { ended: LibraryState['ended']; isClosed: bo
   if (interrupted !== undefined)
     return (
       <Notice
-        text={`${interrupted} ended while the library was offline. The host may have restarted it.`}
+        text={`${interrupted} ended while this page could not reach the library. The host may have restarted the server.`}
         onOk={() => update({ interrupted: undefined })}
       />
     )

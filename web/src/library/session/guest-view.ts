@@ -34,8 +34,10 @@ export function usePolled<T extends object>(ask: () => Promise<T & { departure?:
       if (answer.departure === undefined) setValue(answer)
       else setEnd({ reason: DEPARTURE_TEXTS[answer.departure] })
     } catch (error) {
-      if (!FINAL.test((error as Refusal).code)) wasAway.current = true
-      else setEnd((before) => before ?? (wasAway.current ? { reason: DEPARTURE_TEXTS.offline } : {}))
+      const { code } = error as Refusal
+      const isForgotten = wasAway.current && code === 'ERR_GUEST_LINK'
+      if (!FINAL.test(code)) wasAway.current = true
+      else setEnd((before) => before ?? (isForgotten ? { reason: DEPARTURE_TEXTS.offline } : {}))
     }
   }
   useEffect(() => {
