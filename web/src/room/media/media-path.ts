@@ -28,8 +28,8 @@ export type MediaState =
 
 /** After this long without a WebRTC connection, the socket is asked for media. */
 const FALLBACK_AFTER_MS = 2_000
-/** The runner forgets a player's gamepads when the socket's input ends. By this time, that has happened. */
-const INPUT_MOVE_MS = 100
+/** The runner forgets a player when the socket's input ends. By this time, the relay has linked that of WebRTC. */
+const INPUT_MOVE_MS = 300
 /** ICE and DTLS take well under a second on a path that works; the relay gives up after 15 s. */
 const CONNECT_TIMEOUT_MS = 8_000
 /** `disconnected` often heals by itself; a player should not wait for the browser's own verdict (15 s and more). */
