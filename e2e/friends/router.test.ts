@@ -80,7 +80,10 @@ test('a friend with only TCP 443 plays, and the host is told of one whose networ
   // As a proxy that insists on TLS: a STUN request has its magic cookie at this place.
   const stun = 'insert rule ip office out meta l4proto tcp @ih,48,32 0x2112a442 drop'
   execFileSync(...lab.friend.command('nft', [stun]))
-  await visit(browser, room.watch)
+  // With WebCodecs, the video would come over the page's WebSocket.
+  const old = await browser.newPage()
+  await old.addInitScript('delete window.VideoDecoder')
+  await old.goto(room.watch)
   await room.says(/a friend \(link watch, from the Internet\) has no video: .* 443\/tcp and 8089\/udp/)
 })
 

@@ -129,8 +129,9 @@ describe('on a phone, nothing overlaps or lies outside', { skip: !LONG && 'it ru
     await sees(other, 'This link is damaged')
     await check(other, 'trouble-link')
     const old = await openAs(browser, iPhone, 'about:blank')
-    // As an extension does that blocks WebRTC.
+    // As an extension does that blocks WebRTC, in a browser without WebCodecs.
     await old.page.addInitScript('window.RTCPeerConnection = function () { throw new Error("blocked") }')
+    await old.page.addInitScript('delete window.VideoDecoder')
     await old.page.goto(link)
     await sees(old.page, 'This browser cannot stream games')
     await check(old.page, 'trouble-webrtc')

@@ -72,6 +72,9 @@ test('the example page embeds a game without storage, and hears of its start and
   const [second] = await Promise.all([page.waitForRequest(/read-test/), reload])
   assert.deepEqual(second.postDataJSON(), first.postDataJSON(), 'a reload is the same visitor')
   await play.waitFor()
+  const [third] = await Promise.all([page.waitForRequest(/read-test/), page.goto(`${STUDIO}?again`)])
+  assert.deepEqual(third.postDataJSON(), first.postDataJSON(), 'so is a new load of the outer page')
+  await play.waitFor()
   await play.click()
   await sees(page, 'Have fun!')
   await until('the menu', async () => {
@@ -108,6 +111,7 @@ async function behindFirewall(): Promise<void> {
   const texts = await watchTexts(page)
   await click(page, 'Play')
   await sees(page, 'over UDP and over TCP')
+  await sees(page, 'only with HTTPS')
   await inspect(page, 'tester-no-path')
   await sees(scene.host, 'no video reaches this tester')
   await sees(page, 'no video reached this browser', 90_000)

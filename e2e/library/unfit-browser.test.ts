@@ -9,7 +9,11 @@ import { click, control, inspect, sees, urlOf } from '../support/library/pages.t
 
 test('a browser reads what it lacks before Play, also by a link', async () => {
   await using site = await openMachineSite()
-  const { page, errors } = await openAs(site.browser, { options: {}, lacks: ['RTCPeerConnection'] }, site.hostLink)
+  const { page, errors } = await openAs(
+    site.browser,
+    { options: {}, lacks: ['RTCPeerConnection', 'VideoDecoder'] },
+    site.hostLink,
+  )
   await click(page, 'Sign in', 'Doom')
   await sees(page, 'This browser has no WebRTC')
   assert.equal(await control(page, 'Play').count(), 0)

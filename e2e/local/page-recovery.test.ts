@@ -43,7 +43,7 @@ describe('the page of a room', () => {
   test('a dead way for media is noticed long before the relay would, and the game goes on in the same seat', async (t) => {
     await using streamer = await openStreamer(relay, { room: 'dead' })
     await using line = await openMediaProxies(relay, 'dead')
-    const page = await line.openPage(browser, 'player')
+    const page = await line.openPage(browser, 'player', () => void Reflect.deleteProperty(window, 'VideoDecoder'))
     await shows(page, 'preview')
     const { viewer } = await seen(page)
     line.impair({ loss: 1 })

@@ -140,6 +140,21 @@ export async function countFrames(
   return { encoded: await encodedSoFar(), decoded }
 }
 
+/** Runs in the page: WebRTC uses only UDP, and each first port is replaced by the second. */
+export function replaceMediaPorts(replacements: readonly (readonly [number, number])[]): void {
+  const Original = RTCPeerConnection
+  window.RTCPeerConnection = class extends Original {
+    override async setRemoteDescription(description: RTCSessionDescriptionInit): Promise<void> {
+      let sdp = (description.sdp ?? '')
+        .split('\r\n')
+        .filter((line) => !(line.startsWith('a=candidate') && / tcp /i.test(line)))
+        .join('\r\n')
+      for (const [from, to] of replacements) sdp = sdp.replaceAll(` ${from} typ`, ` ${to} typ`)
+      await super.setRemoteDescription({ type: description.type, sdp })
+    }
+  }
+}
+
 /** Opens a page whose media goes through proxies: the ports of the offer's candidates are replaced as `ports` says. */
 export async function openProxiedPage(
   browser: Browser,
@@ -148,19 +163,7 @@ export async function openProxiedPage(
   prepare?: () => void,
 ): Promise<Page> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
-  await context.addInitScript((replacements) => {
-    const Original = RTCPeerConnection
-    window.RTCPeerConnection = class extends Original {
-      override async setRemoteDescription(description: RTCSessionDescriptionInit): Promise<void> {
-        let sdp = (description.sdp ?? '')
-          .split('\r\n')
-          .filter((line) => !(line.startsWith('a=candidate') && / tcp /i.test(line)))
-          .join('\r\n')
-        for (const [from, to] of replacements) sdp = sdp.replaceAll(` ${from} typ`, ` ${to} typ`)
-        await super.setRemoteDescription({ type: description.type, sdp })
-      }
-    }
-  }, ports)
+  await context.addInitScript(replaceMediaPorts, ports)
   if (prepare !== undefined) await context.addInitScript(prepare)
   const page = await context.newPage()
   logPage(page)

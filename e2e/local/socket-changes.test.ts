@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a page on the WebSocket path goes through: other formats and sizes, a lost relay, the relay's limit, and browsers
+// that lack something.
+
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
+import type { Browser, Page } from 'playwright-core'
+import {
+  blockWebRtc,
+  inviteClaims,
+  keyReachesGame,
+  logPage,
+  openBrowser,
+  openFirefox,
+  openRelay,
+  openRunner,
+  playsOver,
+  untilTrue,
+} from '../support/index.ts'
+import { inspect, sees, until } from '../support/library/pages.ts'
+
+const ROOM = 'socket'
+const SMALL = { RESOLUTION: '800x240', FRAMERATE: '10' }
+const NO_WEBRTC = 'delete window.RTCPeerConnection; delete window.RTCRtpReceiver'
+
+async function open(browser: Browser, link: string, ...scripts: (string | (() => void))[]): Promise<Page> {
+  const page = await browser.newPage({ viewport: { width: 800, height: 600 } })
+  logPage(page)
+  for (const script of scripts) await page.addInitScript(script)
+  await page.goto(link)
+  return page
+}
+
+for (const [name, openIt] of Object.entries({ Chromium: openBrowser, Firefox: openFirefox })) {
+  test(`${name} without WebRTC follows the room through sizes and formats, and a restart of the relay`, async () => {
+    await using relay = await openRelay()
+    await using browser = await openIt()
+    const page = await open(browser, await relay.link(ROOM, 'player'), NO_WEBRTC)
+    const rooms = ['vp8 800x240', 'vp8 832x256', 'h264 800x240', 'h264 832x256']
+    for (const [i, [codec = '', size = '']] of rooms.map((room) => room.split(' ')).entries()) {
+      const env = { ...SMALL, VIDEO_CODEC: codec, RESOLUTION: size }
+      await using _runner = await openRunner(relay, { room: ROOM, epoch: i + 1, env })
+      await untilTrue(page, `document.querySelector('#video')?.videoWidth === ${Number.parseInt(size, 10)}`)
+      await playsOver(page, 'websocket')
+      await untilTrue(page, `nestri.stats()?.codec.replace('.', '').toLowerCase() === '${codec}'`)
+      await keyReachesGame(page)
+      if (i > 0) continue
+      await relay.crashAndRestart()
+      await playsOver(page, 'websocket')
+      await keyReachesGame(page, 'KeyE')
+    }
+  })
+}
+
+test('a page says why its WebSocket brings no video, and plays once the relay has a place', async () => {
+  await using relay = await openRelay()
+  await using _runner = await openRunner(relay, { room: ROOM, env: SMALL })
+  await using browser = await openBrowser()
+  const link = await relay.link(ROOM, 'spectator')
+  const first = await open(browser, link, blockWebRtc)
+  await playsOver(first, 'websocket')
+  await first.keyboard.press('Control+Alt+s')
+  await sees(first, 'WebRTC does not connect from here')
+  await inspect(first, 'socket-statistics')
+  using crowd = new DisposableStack()
+  for (let isFull = false; !isFull;) {
+    const token = await relay.keys.sign(inviteClaims(ROOM, 'spectator'))
+    const { messages } = crowd.use(new TestViewer({ url: relay.url, room: ROOM, token, onSocket: true }))
+    const answer = await until('an answer', () =>
+      messages.find(({ type }) => type === 'error' || type === 'socket-media'),
+    )
+    isFull = answer.type === 'error'
+  }
+  const [second, old] = [
+    await open(browser, link, blockWebRtc),
+    await open(browser, link, blockWebRtc, 'delete window.VideoDecoder'),
+  ]
+  await sees(second, /blocks WebRTC.*already get video over their WebSockets/)
+  await inspect(second, 'socket-limit')
+  await sees(old, /blocks WebRTC.*lacks WebCodecs/)
+  await first.close()
+  await playsOver(second, 'websocket')
+})
+
+test('the room changes to a format that WebCodecs decodes, or the page names the one that it lacks', async () => {
+  await using relay = await openRelay()
+  await using browser = await openBrowser()
+  const lacksH264 = `const { configure } = VideoDecoder.prototype
+    VideoDecoder.prototype.configure = function ({ codec }) { configure.call(this, { codec: codec.replace('avc1', 'none') }) }`
+  const link = await relay.link(ROOM, 'player')
+  {
+    await using _runner = await openRunner(relay, { room: ROOM, env: SMALL })
+    await using page = await open(browser, link, blockWebRtc, lacksH264)
+    await playsOver(page, 'websocket')
+    await untilTrue(page, `nestri.stats()?.codec === 'VP8'`)
+  }
+  await using _runner = await openRunner(relay, { room: ROOM, epoch: 2, env: { ...SMALL, VIDEO_ENCODER: 'x264enc' } })
+  const page = await open(browser, link, blockWebRtc, lacksH264)
+  await sees(page, /cannot decode H\.264/)
+  assert.equal(await page.locator('#video').count(), 0)
+})
