@@ -30,6 +30,8 @@ export interface DrawnPointerOptions {
 const CHECK_MS = 100
 /** Motion that is this old has reached the room or is lost. */
 const AT_REST_MS = 250
+/** On dense screens, motion has fractions of a pixel, and a click at the same place has none. */
+const SAME_PLACE_PX = 1.5
 /** Browsers refuse a cursor above the first size, and above the second while it would reach beyond the page. */
 const CURSOR_LIMITS_PX: readonly number[] = [128, 32]
 /** Absolute positions of input messages end here. */
@@ -97,9 +99,11 @@ export class DrawnPointer {
    * where the pointer is.
    */
   hasLeft({ x, y }: Point): boolean {
-    const { last } = this.#trail
-    if (this.#canvas.hidden || !this.#isMouseOver || last === undefined) return false
-    return Math.hypot(x - last.x, y - last.y) < 1 / POSITION_END && performance.now() - last.atMs >= AT_REST_MS
+    const [{ last }, video] = [this.#trail, this.#options.video()]
+    if (this.#canvas.hidden || !this.#isMouseOver || last === undefined || video === undefined) return false
+    const { width, height } = pictureBox(video)
+    const distancePx = Math.hypot((x - last.x) * width, (y - last.y) * height)
+    return distancePx < SAME_PLACE_PX && performance.now() - last.atMs >= AT_REST_MS
   }
 
   #ask(): void {

@@ -3,8 +3,8 @@
 
 import type { PointerPosition, VideoLayout } from '@nestri/protocol'
 
-/** How long the room may take to confirm a position. On a slower connection the pointer trails the hand. */
-export const CONFIRM_MS = 500
+/** How long the room may take to confirm a position: a round trip, and a lost TCP segment or a busy page. */
+export const CONFIRM_MS = 1_000
 /** Both directions round to whole pixels of the desktop. */
 const TOLERANCE_PX = 2
 
