@@ -3,6 +3,9 @@
 
 import type { EncoderBackend } from './backend.ts'
 import type { Command } from './contract.ts'
+import type { Loopbacks } from './loopbacks.ts'
+
+type LoopbackCommand = Extract<Command, { type: `${string}loopback${string}` }>
 
 export async function runCommand(backend: EncoderBackend, command: Command): Promise<unknown> {
   switch (command.type) {
@@ -14,16 +17,6 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return await backend.start(command.session)
     case 'probe':
       return await backend.probe(command)
-    case 'choose-loopback':
-      return await backend.loopbacks().choose(command)
-    case 'list-loopbacks':
-      return backend.loopbacks().list(command.preference)
-    case 'take-loopback':
-      return backend.loopbacks().take(command)
-    case 'loopback-pattern':
-      return backend.loopbacks().runPattern(command.step)
-    case 'loopback':
-      return backend.loopbacks().run(command.rendition, command.step)
     case 'answer':
       return await backend.answer(command.sdp)
     case 'bitrate':
@@ -64,5 +57,22 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return backend.stats()
     case 'direct-state':
       return backend.directState()
+    default:
+      return await runLoopback(backend.loopbacks(), command)
+  }
+}
+
+async function runLoopback(loopbacks: Loopbacks, command: LoopbackCommand): Promise<unknown> {
+  switch (command.type) {
+    case 'choose-loopback':
+      return await loopbacks.choose(command)
+    case 'list-loopbacks':
+      return loopbacks.list(command.preference)
+    case 'take-loopback':
+      return loopbacks.take(command)
+    case 'loopback-pattern':
+      return loopbacks.runPattern(command.step)
+    case 'loopback':
+      return loopbacks.run(command.rendition, command.step)
   }
 }
