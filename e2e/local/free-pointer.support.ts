@@ -32,7 +32,8 @@ const ARROW: Box = { left: -1, top: -1, right: 9, bottom: 15 }
 const TEXT: Box = { left: -4, top: -8, right: 5, bottom: 8 }
 const ON_TEXT = { x: 100, y: 260 }
 const BACKGROUND = '#004060'
-const EMPTY_BITMAP = '#define e_width 8\n#define e_height 2\nstatic char e_bits[] = {\n0x00, 0x00};\n'
+const EMPTY_BITMAP =
+  '#define e_width 8\n#define e_height 2\n#define e_x_hot 0\n#define e_y_hot 0\nstatic char e_bits[] = {\n0x00, 0x00};\n'
 
 interface Point {
   x: number
@@ -161,7 +162,9 @@ function testOthers(): void {
 
 async function openRoom(stack: AsyncDisposableStack): Promise<void> {
   const args = ['-displayfd', '1', '-screen', '0', `${DESKTOP.width}x${DESKTOP.height}x24`, '-noreset']
-  const server = stack.use(startProgram({ name: 'desktop', command: 'Xvfb', args: [...args, '-nolisten', 'tcp'] }))
+  // With SECURITY, nobody may read a pointer whose program has ended, as xsetroot does at once.
+  args.push('-nolisten', 'tcp', '-extension', 'SECURITY')
+  const server = stack.use(startProgram({ name: 'desktop', command: 'Xvfb', args }))
   const number = await waitFor(() => server.out[0], { what: 'a desktop', deadlineMs: 20_000 })
   // A cursor theme would replace the coloured pointers.
   roomEnv = { DISPLAY: `:${number}`, XCURSOR_PATH: '/nonexistent' }

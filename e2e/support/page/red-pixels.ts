@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+/// <reference lib="es2026" />
 // Finds what is pure red on a screen, in a page or in its video. Tests give the room's pointer that colour.
 
 import type { Page } from 'playwright-core'
