@@ -22,7 +22,14 @@ import {
 import { inspect, sees, until } from '../support/library/pages.ts'
 
 const ROOM = 'socket'
-const SMALL = { RESOLUTION: '800x240', FRAMERATE: '10' }
+/** The clock cannot be read in a video that a busy machine has scaled down. */
+const SMALL = {
+  RESOLUTION: '800x240',
+  FRAMERATE: '10',
+  VIDEO_BITRATE: '1000',
+  NESTRI_ADAPTIVE_RESOLUTION: 'false',
+  NESTRI_SECOND_RENDITION: 'false',
+}
 const NO_WEBRTC = 'delete window.RTCPeerConnection; delete window.RTCRtpReceiver'
 
 async function open(browser: Browser, link: string, ...scripts: (string | (() => void))[]): Promise<Page> {
@@ -79,7 +86,7 @@ test('a page says why its WebSocket brings no video, and plays once the relay ha
   ]
   await sees(second, /blocks WebRTC.*already get video over their WebSockets/)
   await inspect(second, 'socket-limit')
-  await sees(old, /blocks WebRTC.*lacks WebCodecs/)
+  await sees(old, /blocks WebRTC.*with WebCodecs/)
   await first.close()
   await playsOver(second, 'websocket')
 })
@@ -98,6 +105,6 @@ test('the room changes to a format that WebCodecs decodes, or the page names the
   }
   await using _runner = await openRunner(relay, { room: ROOM, epoch: 2, env: { ...SMALL, VIDEO_ENCODER: 'x264enc' } })
   const page = await open(browser, link, blockWebRtc, lacksH264)
-  await sees(page, /cannot decode H\.264/)
+  await sees(page, /needs a decoder for H\.264/)
   assert.equal(await page.locator('#video').count(), 0)
 })

@@ -16,7 +16,8 @@ import {
 
 test('a page without a WebRTC path decodes the game from its WebSocket, and times a key in the picture', async () => {
   await using relay = await openRelay({ NESTRI_WORKERS: '1' })
-  await using _runner = await openRunner(relay, { room: 'socket', env: { RESOLUTION: '800x240' } })
+  const env = { RESOLUTION: '800x240', NESTRI_ADAPTIVE_RESOLUTION: 'false' }
+  await using _runner = await openRunner(relay, { room: 'socket', env })
   await using browser = await openBrowser()
   const page = await browser.newPage({ viewport: SMALL_WINDOW })
   logPage(page)

@@ -122,11 +122,7 @@ export function clockNote(sample: OverlayStats): string {
 /** TCP hides loss, and frames from a WebSocket are decoded as they arrive. */
 function pathRows({ protocol, rttMs, lossPercent, jitterBufferMs, jitterMs }: OverlayStats): OverlayRow[] {
   const roundTrip = row('Round trip', ms(rttMs), 'To the server and back')
-  if (protocol === 'websocket')
-    return [
-      row('Path', 'WebSocket', 'WebRTC does not connect from here. A lost packet delays the video', true),
-      roundTrip,
-    ]
+  if (protocol === 'websocket') return [row('Path', 'WebSocket', 'WebRTC does not connect from here', true), roundTrip]
   return [
     row('Path', protocol === undefined ? 'WebRTC' : `WebRTC over ${protocol.toUpperCase()}`, 'How the video arrives'),
     roundTrip,

@@ -15,12 +15,13 @@ export function browserProblem(): string | undefined {
 
 /** Why video cannot come over the page's WebSocket, as a sentence, or undefined if it can. */
 export function webCodecsProblem(): string | undefined {
-  if (!isSecureContext) return socketProblem('browsers allow that only with HTTPS')
-  return 'VideoDecoder' in globalThis ? undefined : socketProblem('this browser lacks WebCodecs')
+  if (!isSecureContext) return socketProblem('HTTPS')
+  return 'VideoDecoder' in globalThis ? undefined : socketProblem('a browser with WebCodecs')
 }
 
-export function socketProblem(reason: string): string {
-  return `Video cannot use the page's own connection instead, because ${reason}.`
+/** Says what video over the WebSocket needs and lacks. */
+export function socketProblem(need: string): string {
+  return `The fallback needs ${need}.`
 }
 
 /** Whether the browser says that it runs on a TV. */

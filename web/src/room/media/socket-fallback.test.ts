@@ -68,9 +68,9 @@ function open(t: TestContext, { lacks = '', isInputOnly = false, canSocketMedia 
 }
 
 for (const [options, reason] of [
-  [{ canSocketMedia: false }, /server is too old/],
-  [{ lacks: 'HTTPS' }, /only with HTTPS/],
-  [{ lacks: 'VideoDecoder' }, /lacks WebCodecs/],
+  [{ canSocketMedia: false }, /needs a newer server/],
+  [{ lacks: 'HTTPS' }, /needs HTTPS/],
+  [{ lacks: 'VideoDecoder' }, /with WebCodecs/],
 ] as const) {
   test(`asks for nothing and says why: ${reason.source}`, (t) => {
     const { fallback, sent } = open(t, options)
@@ -152,7 +152,7 @@ test('reports a format after three failures, and starts again when the room has 
   for (let i = 0; i <= 60; i++) frame(i === 0)
   fallback.start()
   assert.deepEqual(sent(), [ON, KEY_FRAME, KEY_FRAME, OFF])
-  assert.match(fallback.problem ?? '', /cannot decode H\.264/)
+  assert.match(fallback.problem ?? '', /decoder for H\.264/)
   assert.deepEqual(decoders.forHello()?.formats, ['vp8'])
   fallback.onMessage({ type: 'room-state', state: 'live', reason: '', format: 'vp8' })
   assert.deepEqual(sent(), [ON])

@@ -31,7 +31,7 @@ export class SocketFallback {
 
   /** Why the socket carries nothing, in sentences. Undefined if it does, or soon will. */
   get problem(): string | undefined {
-    if (this.media?.refusal !== undefined) return `${sentence(this.media.refusal.message)} The page keeps asking.`
+    if (this.media?.refusal !== undefined) return sentence(this.media.refusal.message)
     return this.#undecodable !== undefined && this.#options.decoders.expectsChange ? undefined : this.#obstacle()
   }
 
@@ -69,9 +69,8 @@ export class SocketFallback {
   }
 
   #obstacle(): string | undefined {
-    if (!this.#isOffered) return socketProblem('the server is too old for that')
-    if (this.#undecodable !== undefined)
-      return socketProblem(`this browser cannot decode ${DECODER_TITLES[this.#undecodable]} from there`)
+    if (!this.#isOffered) return socketProblem('a newer server')
+    if (this.#undecodable !== undefined) return socketProblem(`a decoder for ${DECODER_TITLES[this.#undecodable]}`)
     return this.#options.isInputOnly ? undefined : webCodecsProblem()
   }
 

@@ -362,7 +362,7 @@ function unsupportedScreen({ reason, socket }: Extract<MediaState, { kind: 'unsu
   return screen('unsupported', {
     tone: 'bad',
     title: 'This browser cannot stream games',
-    text: `It lacks WebRTC, or has it switched off. ${socket}`,
+    text: `WebRTC is missing or off. ${socket}`,
     hint: 'Use a current Chrome, Edge, Firefox or Safari.',
     details: reason,
     actions: [ROOMS],
