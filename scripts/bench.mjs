@@ -24,6 +24,7 @@ const BUILDS = {
   fanout: MEDIA,
   hop: MEDIA,
   lines: MEDIA,
+  socket: MEDIA,
   moonlight: [...MEDIA, 'window', 'gateway'],
   portal: MEDIA,
   phones: MEDIA,

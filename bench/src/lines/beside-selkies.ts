@@ -29,6 +29,7 @@ export async function measureBeside(
   open: OpenRoom,
   name: string,
   { seconds, warmUpSeconds }: { seconds: number; warmUpSeconds: number },
+  blocksWebRtc = false,
 ): Promise<Staleness> {
   await using network = new TestNetwork()
   const segment = await network.segment('192.0.2')
@@ -47,6 +48,13 @@ export async function measureBeside(
     bitrateKbps: 6_000,
     address: '192.0.2.250',
   })
+  const others = `oifname ${segment.bridge} th dport != ${new URL(room.link).port} drop`
+  if (blocksWebRtc)
+    execFileSync(
+      ...player.command('nft', [
+        `table ip office { chain out { type filter hook output priority filter; ${others}; }; }`,
+      ]),
+    )
   await using screen = await openScreen()
   const executablePath = await chromiumAt(player, screen.folder)
   const args = [`--unsafely-treat-insecure-origin-as-secure=${new URL(room.link).origin}`]

@@ -48,4 +48,23 @@ their default settings. Frames are read from the browser's screen.`,
       oldest: 'The most that it was later.',
     },
   },
+  {
+    bench: 'socket',
+    title: 'Video over the WebSocket',
+    command: 'npm run bench:socket -- --peer selkies',
+    about: `The same room over WebRTC, over the page's WebSocket, and in Selkies' WebSocket mode, in turns. For keys, the room has
+800x600, 60 frames a second and 3 Mbit/s, and proxies add a round trip of 30 ms. Chromium gets H.264, and Firefox VP8.
+For \`drop-1.5M\`, Chromium plays 720p60 at 6 Mbit/s, and the kernel then limits the connection to 1.5 Mbit/s for 8 s,
+behind a queue of 800 ms.`,
+    rows: {
+      'input-to-photon': 'From a key press in the page to the first frame that shows it.',
+      'first-frame': 'From opening the link to the first frame. Our page waits 2 s for WebRTC before it falls back.',
+      'added-delay': 'The median of `input-to-photon` over our WebSocket, less that over WebRTC in the same start.',
+      'fresh-after': 'Until the frame on the screen stays less than 300 ms late. 8 s means that it never did.',
+      oldest: 'The most that it was late.',
+      'crowd-cpu': 'The relay and its media workers, with twenty spectators on WebSockets.',
+      'crowd-bitrate': 'The video that each of them receives.',
+      'stalled-memory': 'How much the relay grows while one of them reads nothing for 10 s.',
+    },
+  },
 ]

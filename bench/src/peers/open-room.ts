@@ -26,6 +26,8 @@ export interface Work {
   address?: string
   /** For a system that has other transports too. */
   isWebRtc?: boolean
+  /** Of our room. Default: H.264. */
+  codec?: 'h264' | 'vp8'
   /** The machine's card draws and encodes, as far as it has one that can. */
   usesCard?: boolean
 }

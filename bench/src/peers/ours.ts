@@ -23,6 +23,7 @@ export async function openOurs(work: Work): Promise<Room> {
     FRAMERATE: String(framerateFps),
     VIDEO_BITRATE: String(bitrateKbps),
     VIDEO_BITRATE_MAX: String(bitrateKbps),
+    ...(work.codec && { VIDEO_CODEC: work.codec }),
     ...(work.usesCard && ON_CARD),
     ...driverEnv(work),
   }

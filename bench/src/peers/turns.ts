@@ -109,11 +109,12 @@ function hasCardOpen({ pid }: ProcessInfo): boolean {
 
 export async function openPlayer(
   browser: Browser,
-  { link }: Room,
+  { link, prepare }: Room & { prepare?: (page: Page) => Promise<void> },
   { warmUpSeconds }: RoomTimes,
   records = true,
 ): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: SIZE.widthPx, height: SIZE.heightPx } })
+  await prepare?.(page)
   await page.goto(link)
   const hasFrame = async (): Promise<boolean> =>
     await page.evaluate(() => [...document.querySelectorAll('video')].some(({ videoWidth }) => videoWidth > 0))
@@ -145,7 +146,8 @@ async function measureCpu(room: Room, { seconds }: RoomTimes): Promise<Record<'s
   return { server: percent('server'), game: percent('game') }
 }
 
-async function press(page: Page, key: string, { seconds }: RoomTimes): ReturnType<typeof takeRecording> {
+/** Presses a key again and again, and returns what the page recorded meanwhile. */
+export async function press(page: Page, key: string, { seconds }: RoomTimes): ReturnType<typeof takeRecording> {
   await takeRecording(page)
   for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs;) {
     await wait(BETWEEN_KEYS_MS.least + BETWEEN_KEYS_MS.random * Math.random())
