@@ -9,6 +9,9 @@ import { AV1_CAPS } from '../pipeline/software-encoders.ts'
 /** The side of the square RGB frames that `withDecodedCopy` writes. */
 export const DECODED_SIDE_PX = 16
 
+/** VP8 has BT.601, and its frames are compared with those of the desktop. */
+const FROM_BT601 = ' ! capssetter caps=video/x-raw,colorimetry=bt601 ! videoconvert ! video/x-raw,colorimetry=bt709'
+
 /** Only software decoders: a card's own could hide the mistakes of its encoder. */
 const DECODERS: Readonly<Record<VideoCodec, { parser: string; elements: readonly string[]; debianPackage: string }>> = {
   h264: {
@@ -34,7 +37,7 @@ export function describeDecoder(codec: VideoCodec, addon: Pick<NativeAddon, 'ins
   const { parser, elements, debianPackage } = DECODERS[codec]
   // The registry also lists the elements of a plugin that no longer loads.
   const decoder = elements.find((element) => addon.inspectElement(element) !== null)
-  if (decoder !== undefined) return `${parser} name=parser ! ${decoder}`
+  if (decoder !== undefined) return `${parser} name=parser ! ${decoder}${codec === 'vp8' ? FROM_BT601 : ''}`
   throw new CommandError(
     'ERR_PLUGIN',
     `the test needs GStreamer's decoder ${elements.join(' or ')}; install the package ${debianPackage}`,

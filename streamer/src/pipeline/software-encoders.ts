@@ -192,7 +192,13 @@ const vp8: EncoderRecord = {
   type: 'software',
   vendors: [],
   rank: 30,
-  paths: [converted('I420')],
+  // VP8 cannot name its colours, and is defined with BT.601.
+  paths: [
+    {
+      ...converted('I420'),
+      launch: 'videoconvert dither=none chroma-mode=none ! video/x-raw,format=I420,colorimetry=bt601',
+    },
+  ],
   bitrate: { property: 'target-bitrate', unit: 'bit' },
   buffers: [
     { property: 'buffer-size', unit: 'ms', frames: VBV_FRAMES },

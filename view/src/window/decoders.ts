@@ -25,6 +25,9 @@ const SOFTWARE: Readonly<Record<Codec, readonly string[]>> = {
   VP9: ['vp9dec', 'avdec_vp9 thread-type=slice'],
 }
 
+/** GStreamer would guess BT.709 above 576 rows. */
+const VP8_COLOURS = ' ! capssetter caps=video/x-raw,colorimetry=bt601'
+
 const WHY_ABSENT: Readonly<Record<Family, string>> = {
   nvidia: 'no NVIDIA card with its driver offers it',
   va: 'no Intel or AMD GPU with its VA driver offers it',
@@ -49,7 +52,7 @@ export function decodersFor(codec: Codec, preference = 'auto', arch: string = pr
         codec,
         family,
         // FFmpeg reads the headers itself.
-        launch: `${CODECS[codec][text.startsWith('avdec_') ? 'unparsed' : 'parsed']} ! ${text}`,
+        launch: `${CODECS[codec][text.startsWith('avdec_') ? 'unparsed' : 'parsed']} ! ${text}${codec === 'VP8' ? VP8_COLOURS : ''}`,
       })),
     )
     .filter(({ element, family }) => ['auto', element, family].includes(preference))

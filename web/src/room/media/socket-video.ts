@@ -99,7 +99,11 @@ export class SocketVideo {
       error: (error) => decoder === this.#decoder && this.#fail(error),
     })
     decoder.ondequeue = () => this.#handlers.onProgress()
-    decoder.configure({ codec: WEB_CODECS[name], optimizeForLatency: true })
+    // VP8 cannot name its colours, and Chromium would take them for BT.709.
+    const colours =
+      name === 'vp8' &&
+      ({ colorSpace: { matrix: 'smpte170m', primaries: 'bt709', transfer: 'bt709', fullRange: false } } as const)
+    decoder.configure({ codec: WEB_CODECS[name], optimizeForLatency: true, ...colours })
     this.#decoder = decoder
   }
 
