@@ -7,7 +7,7 @@ import { openMachineSite } from '../support/library/machine.ts'
 import { drawsGame, openDevice, padReaches, pressPlay, signIn } from '../support/library/pages.ts'
 import { isPlayer, scanScreen } from '../support/library/phones.ts'
 import { inGameMenu } from '../support/page/game-menu.ts'
-import { blockWebRtc, untilTrue } from '../support/socket-path.ts'
+import { blockWebRtc, untilTrue } from '../support/page/socket-path.ts'
 
 test('a phone without WebCodecs is a gamepad over its WebSocket, and stays one when WebRTC connects', async () => {
   await using site = await openMachineSite()

@@ -5,7 +5,7 @@
 import type { RelayToViewer } from '@nestri/protocol'
 import type { MediaSource } from '../sfu/media-source.ts'
 import type { DecodingViewer } from './room-formats.ts'
-import { decoderOfSource } from './source-decoder.ts'
+import { decoderOfSource } from '../sfu/source-decoder.ts'
 
 export class OfferGate {
   #state: Extract<RelayToViewer, { type: 'room-state' }> | undefined

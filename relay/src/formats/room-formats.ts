@@ -17,7 +17,7 @@ import type { MediaSource } from '../sfu/media-source.ts'
 import type { FormatCause, FormatViewer } from './choose-format.ts'
 import { FormatPlan } from './format-plan.ts'
 import type { PlannedFormat } from './format-plan.ts'
-import { decoderOfSource } from './source-decoder.ts'
+import { decoderOfSource } from '../sfu/source-decoder.ts'
 
 /** As much of a room's viewer as is used. */
 export interface DecodingViewer {

@@ -2,7 +2,7 @@
 // Connects a viewer's media to what its room sends.
 
 import type { ViewerGrant } from '../auth/admission.ts'
-import { decoderOfSource } from '../formats/source-decoder.ts'
+import { decoderOfSource } from '../sfu/source-decoder.ts'
 import type { RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { MediaSource } from '../sfu/media-source.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'

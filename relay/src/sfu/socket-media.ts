@@ -5,7 +5,7 @@
 import { encodeSocketMessage } from '@nestri/protocol'
 import type { LinkReport, Rendition } from '@nestri/protocol'
 import type { DataConsumer, DataProducer, DirectTransport, Producer, Router } from 'mediasoup/types'
-import { decoderOfSource } from '../formats/source-decoder.ts'
+import { decoderOfSource } from './source-decoder.ts'
 import { SocketSender } from '../socket/socket-sender.ts'
 import type { BinarySocket } from '../socket/socket-sender.ts'
 import type { MediaSource } from './media-source.ts'

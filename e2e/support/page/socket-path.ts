@@ -3,7 +3,7 @@
 
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
-import { receivedInput, showsNewFrames } from './frames.ts'
+import { receivedInput, showsNewFrames } from '../frames.ts'
 
 type Path = 'webrtc' | 'websocket'
 

@@ -9,7 +9,7 @@ import { blockWebRtc, openUdpProxy, pathOf, replaceMediaPorts } from '@nestri/e2
 import type { Browser, Page } from 'playwright-core'
 import type { OpenRoom } from '../peers/open-room.ts'
 import { openPlayer, press, type RoomTimes, SCENE } from '../peers/turns.ts'
-import { inputToPhotonMs } from './samples.ts'
+import { inputToPhotonMs } from '../latency/samples.ts'
 
 /** `fallback` is our page without a WebRTC path, and `websocket` a page that knows no other. */
 export type Path = 'webrtc' | 'fallback' | 'websocket'

@@ -3,7 +3,7 @@
 
 import { decoderOfCodec } from '@nestri/protocol'
 import type { DecoderName } from '@nestri/protocol'
-import type { MediaSource } from '../sfu/media-source.ts'
+import type { MediaSource } from './media-source.ts'
 
 export function decoderOfSource(source: MediaSource | undefined): DecoderName | undefined {
   const codec = source?.video?.rtpParameters.codecs[0]
