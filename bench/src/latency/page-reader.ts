@@ -110,7 +110,7 @@ export async function takeRecording(page: Page): Promise<{ frames: PresentedFram
  */
 function decodeFrame({ at, composed, received, processing, rtp, aheadMs, levels }: RawFrame): PresentedFrame {
   const clock = decodeRow(levels.slice(0, CELLS))
-  const isReplaced = aheadMs > 1
+  const isReplaced = rtp !== undefined && aheadMs > 1
   return {
     presentedMs: at,
     composedMs: composed,

@@ -34,6 +34,8 @@ export async function measureBeside(
   await using network = new TestNetwork()
   const segment = await network.segment('192.0.2')
   const player = await network.host({ at: [[segment, 2]], gateway: '192.0.2.250' })
+  // Chromium cancels its requests when an address appears, as the link-local one does after two seconds.
+  execFileSync(...player.command('sysctl', ['-w', 'net.ipv6.conf.all.disable_ipv6=1']))
   const shape = (rateKbps: number, queueMs: number): void =>
     void execFileSync(
       'tc',

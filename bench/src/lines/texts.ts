@@ -53,7 +53,8 @@ their default settings. Frames are read from the browser's screen.`,
     title: 'Video over the WebSocket',
     command: 'npm run bench:socket -- --peer selkies',
     about: `The same room over WebRTC, over the page's WebSocket, and in Selkies' WebSocket mode, in turns. For keys, the room has
-800x600, 60 frames a second and 3 Mbit/s, and proxies add a round trip of 30 ms. Chromium gets H.264, and Firefox VP8.
+800x600, 60 frames a second and 3 Mbit/s, and proxies add a round trip of 30 ms. Chromium gets H.264. Firefox gets VP8,
+at 800x240 and 1.5 Mbit/s, because more overloads two cores.
 For \`drop-1.5M\`, Chromium plays 720p60 at 6 Mbit/s, and the kernel then limits the connection to 1.5 Mbit/s for 8 s,
 behind a queue of 800 ms.`,
     rows: {

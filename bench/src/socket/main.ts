@@ -13,6 +13,7 @@ import { openOurs } from '../peers/ours.ts'
 import { openSelkies, prepareSelkies } from '../peers/selkies.ts'
 import { distributionRow, type Row, type Target, valueRow } from '../report.ts'
 import { median } from '../stats.ts'
+import { expectingRestarts } from '../support/restarts.ts'
 import { progress, runBench } from '../support/run-bench.ts'
 
 const PARTS = ['chromium', 'firefox', 'drop-1.5M', 'crowd']
@@ -29,6 +30,8 @@ const FIREFOX_ON_LOOPBACK = {
   'media.peerconnection.ice.force_interface': 'lo',
   'permissions.default.microphone': 1,
 }
+/** VP8 and a Firefox without a GPU overload two cores at the full size. */
+const FIREFOX_WORK = { codec: 'vp8', size: { widthPx: 800, heightPx: 240 }, bitrateKbps: 1_500 } as const
 const TARGETS: Readonly<Record<string, Target>> = {
   'added-delay chromium': { value: 10 },
   'added-delay firefox': { value: 10 },
@@ -60,19 +63,23 @@ function rows(): Row[] {
   })
 }
 
+/** A page that has fallen back keeps trying WebRTC. */
+async function onPath<T>(path: Path, measure: () => Promise<T>): Promise<T> {
+  return await (path === 'fallback' ? expectingRestarts(measure) : measure())
+}
+
 async function measureStart(systems: typeof SYSTEMS): Promise<void> {
   for (const [part, openIt] of Object.entries({ chromium: openBrowser, firefox: openFirefox })) {
     if (!wants(options, part)) continue
     await using browser = await openIt(FIREFOX_ON_LOOPBACK)
-    const codec = part === 'firefox' ? 'vp8' : 'h264'
     const medians: Record<string, number> = {}
     // In Firefox, Selkies draws on a canvas, which the bench cannot read.
     for (const { name, open, path } of systems.filter((one) => part === 'chromium' || one.open === openOurs)) {
-      const { keysMs, firstFrameMs } = await measureFarKeys(
-        async (work) => await open({ ...work, codec }),
+      const openIn: OpenRoom = async (work) =>
+        await open({ ...work, ...(part === 'firefox' ? FIREFOX_WORK : { codec: 'h264' }) })
+      const { keysMs, firstFrameMs } = await onPath(
         path,
-        browser,
-        options,
+        async () => await measureFarKeys(openIn, path, browser, options),
       )
       record(`input-to-photon ${part} ${name}`, keysMs)
       record(`first-frame ${part} ${name}`, firstFrameMs)
@@ -81,7 +88,10 @@ async function measureStart(systems: typeof SYSTEMS): Promise<void> {
     record(`added-delay ${part}`, (medians['websocket'] ?? Number.NaN) - (medians['webrtc'] ?? Number.NaN))
   }
   for (const { name, open, path } of wants(options, 'drop-1.5M') ? systems : []) {
-    const { freshAfterMs, oldestMs } = await measureBeside(open, 'drop-1.5M', options, path === 'fallback')
+    const { freshAfterMs, oldestMs } = await onPath(
+      path,
+      async () => await measureBeside(open, 'drop-1.5M', options, path === 'fallback'),
+    )
     record(`fresh-after drop-1.5M ${name}`, freshAfterMs)
     record(`oldest drop-1.5M ${name}`, oldestMs)
   }
