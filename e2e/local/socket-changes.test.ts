@@ -61,6 +61,41 @@ for (const [name, openIt] of Object.entries({ Chromium: openBrowser, Firefox: op
   })
 }
 
+/** Runs in the page. WebRTC connects late, while the request for the WebSocket's media is on its way to the relay. */
+function connectLate(): void {
+  const held: (() => void)[] = []
+  const connections: RTCPeerConnection[] = []
+  Object.assign(window, { connections })
+  window.WebSocket = class extends WebSocket {
+    override send(data: string): void {
+      if (typeof data === 'string' && data.includes('"socket-media"')) held.push(() => super.send(data))
+      else super.send(data)
+    }
+  }
+  window.RTCPeerConnection = class extends RTCPeerConnection {
+    override async setRemoteDescription(offer: RTCSessionDescriptionInit): Promise<void> {
+      connections.push(this)
+      await new Promise((resolve) => void setTimeout(resolve, 2_100))
+      await super.setRemoteDescription(offer)
+    }
+  }
+  setInterval(() => {
+    if (connections.at(-1)?.connectionState === 'connected') for (const send of held.splice(0)) send()
+  }, 20)
+}
+
+test('a page whose WebRTC needs just over two seconds settles on its second connection', async () => {
+  await using relay = await openRelay()
+  await using _runner = await openRunner(relay, { room: ROOM, env: SMALL })
+  await using browser = await openBrowser()
+  const page = await open(browser, await relay.link(ROOM, 'player'), connectLate)
+  await untilTrue(page, `connections[1]?.connectionState === 'connected'`)
+  await playsOver(page, 'webrtc')
+  await keyReachesGame(page)
+  await keyReachesGame(page, 'KeyE')
+  assert.equal(await page.evaluate('connections.length'), 2)
+})
+
 test('a page says why its WebSocket brings no video, and plays once the relay has a place', async () => {
   await using relay = await openRelay()
   await using _runner = await openRunner(relay, { room: ROOM, env: SMALL })

@@ -154,8 +154,10 @@ export class MediaPath {
 
   /** Takes a refusal that does not end the connection. False if it is not about media. */
   onNotice(refusal: Refusal): boolean {
-    if (refusal.code === 'ERR_SOCKET_VIEWERS') this.#fallback.media?.onRefused(refusal)
-    else if (refusal.code === 'ERR_CONNECT_TIMEOUT') this.#fail(refusal.message)
+    if (refusal.code === 'ERR_SOCKET_VIEWERS') {
+      this.#fallback.media?.onRefused(refusal)
+      this.#leaveSocket()
+    } else if (refusal.code === 'ERR_CONNECT_TIMEOUT') this.#fail(refusal.message)
     else return this.decoders.onNotice(refusal)
     return true
   }
@@ -332,7 +334,8 @@ export class MediaPath {
 
   /** Turns the socket's media off once WebRTC has delivered a frame, and can take the input. */
   #leaveSocket(): void {
-    if (this.#fallback.media === undefined || this.#next !== undefined || this.#current?.isReady !== true) return
+    const { media, isAsking } = this.#fallback
+    if (media === undefined || isAsking || this.#next !== undefined || this.#current?.isReady !== true) return
     this.#onEstablished()
     setTimeout(() => this.#options.handlers.onInputMoved(), INPUT_MOVE_MS)
   }
@@ -350,7 +353,8 @@ export class MediaPath {
     switch (state) {
       case 'connected':
         clearTimeout(this.#fallbackTimer)
-        if (this.#fallback.isInUse) this.#await(CONNECT_TIMEOUT_MS, 'the media connection delivered nothing')
+        if (this.#fallback.isInUse || this.#fallback.isAsking)
+          this.#await(CONNECT_TIMEOUT_MS, 'the media connection delivered nothing')
         else this.#onEstablished()
         this.#show(connection)
         if (this.#state.kind !== 'undecodable') this.#setState({ kind: 'connected' })

@@ -35,6 +35,11 @@ export class SocketFallback {
     return this.#undecodable !== undefined && this.#options.decoders.expectsChange ? undefined : this.#obstacle()
   }
 
+  /** The request is unanswered. If the relay agrees, it closes the WebRTC connection, however well that works by then. */
+  get isAsking(): boolean {
+    return this.media?.inputOpen === false && this.media.refusal === undefined
+  }
+
   /** Asks for media on the socket, unless that is done or impossible. */
   start(): void {
     this.#isNeeded = true
