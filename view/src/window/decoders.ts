@@ -25,8 +25,8 @@ const SOFTWARE: Readonly<Record<Codec, readonly string[]>> = {
   VP9: ['vp9dec', 'avdec_vp9 thread-type=slice'],
 }
 
-/** GStreamer would guess BT.709 above 576 rows. */
-const VP8_COLOURS = ' ! capssetter caps=video/x-raw,colorimetry=bt601'
+/** GStreamer would guess BT.709 above 576 rows. capssetter hides from the decoder that we need system memory. */
+const VP8_COLOURS = ' ! video/x-raw ! capssetter caps=video/x-raw,colorimetry=bt601'
 
 const WHY_ABSENT: Readonly<Record<Family, string>> = {
   nvidia: 'no NVIDIA card with its driver offers it',
