@@ -140,6 +140,7 @@ export async function tap(page: Page, ...buttons: number[]): Promise<void> {
 /** Walks to a control with the gamepad's directions, and presses A. */
 export async function padClick(page: Page, name: string | RegExp): Promise<void> {
   for (let presses = 0; presses < 30; presses++) {
+    await until(`${String(name)} to take presses`, async () => await control(page, name).isEnabled())
     const button = await control(page, name).evaluate((target) => {
       if (target === document.activeElement) return 'a'
       const [to, from] = [

@@ -16,6 +16,21 @@ function forThree(name: string, title: string, spec: object = {}): TestGame {
   return { ...game, spec: { ...game.spec, room: { ...room, session: { seats: 3 } } } }
 }
 
+/** Presses the next request's first answer in the moment in which it appears. */
+async function pressesByAccident(owner: Page): Promise<void> {
+  await owner.evaluate(() => {
+    const observer = new MutationObserver(() => {
+      const answer = document.querySelector<HTMLElement>(':is(.question, .request) button')
+      if (answer === null) return
+      observer.disconnect()
+      answer.focus()
+      answer.click()
+      answer.blur()
+    })
+    observer.observe(document.body, { childList: true, subtree: true })
+  })
+}
+
 export const PARTY_GAMES: readonly TestGame[] = [
   forThree('first', 'First'),
   forThree('second', 'Second'),
@@ -42,6 +57,7 @@ export async function party(site: Site): Promise<void> {
   await using guest = await openDevice(site.browser, link)
   await guest.getByLabel('Your name').fill(GUEST)
   await inspect(guest, 'party-door')
+  await pressesByAccident(owner)
   await ask(owner, guest)
   await inGameMenu(owner, 'Not now', 'Resume')
   await sees(guest, 'Your friend said not now')
@@ -52,6 +68,7 @@ export async function party(site: Site): Promise<void> {
   await using late = await openDevice(site.browser, link)
   await late.getByLabel('Your name').fill('Lee')
   await owner.goto(urlOf(owner))
+  await pressesByAccident(owner)
   await ask(owner, late, 'Lee')
   await inspect(owner, 'party-request')
   await click(owner, 'Host')

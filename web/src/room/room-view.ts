@@ -7,6 +7,7 @@ import { resumeText } from '@nestri/viewer'
 import { isTv } from '../shared/browser-needs.ts'
 import { button, el, renderer, setText } from '../shared/dom.ts'
 import { icon } from '../shared/icons.ts'
+import { ignoreEarlyPresses } from '../shared/single-press.ts'
 import { runShortcut } from './input/shortcuts.ts'
 import { gamepadOf, isConsole } from './input/system-gamepads.ts'
 import type { PlayControl } from './play-control.ts'
@@ -204,7 +205,7 @@ export class RoomView {
 
   #drawQuestion({ title, text, answers }: Question, at: number, hint: string): HTMLElement {
     const details = (answers.length === 0 ? text : `${text} ${hint}`).trim()
-    return el(
+    const element = el(
       'aside',
       { class: 'ask question', attributes: { 'aria-label': 'Request' } },
       el('strong', { text: title, attributes: { role: 'alert' } }),
@@ -216,6 +217,8 @@ export class RoomView {
         }),
       ),
     )
+    ignoreEarlyPresses(element)
+    return element
   }
 
   #mount(root: HTMLElement): void {

@@ -6,6 +6,8 @@
 const DOUBLE_MS = 500
 /** How far apart the two taps of a finger may be. */
 const SAME_SPOT_PIXELS = 24
+/** Long enough to notice that something has appeared under the pointer. */
+const NOTICE_MS = 1_000
 
 interface Press {
   control: Element
@@ -49,6 +51,26 @@ export function noteCommand(answer?: Promise<unknown>): void {
     runAs(press)
   }
   answer.then(onSettled, onSettled)
+}
+
+/**
+ * For a request that appears by itself: a click that was meant for what lay there must not answer it. Its buttons work
+ * once they have been in sight for a moment without being pressed.
+ */
+export function ignoreEarlyPresses(request: Element): void {
+  const buttons = [...request.querySelectorAll('button')]
+  let timer: ReturnType<typeof setTimeout> | undefined
+  const enable = (): void => {
+    request.removeEventListener('pointerdown', wait)
+    for (const one of buttons) one.removeAttribute('aria-disabled')
+  }
+  const wait = (): void => {
+    clearTimeout(timer)
+    timer = setTimeout(enable, NOTICE_MS)
+  }
+  for (const one of buttons) one.setAttribute('aria-disabled', 'true')
+  request.addEventListener('pointerdown', wait)
+  wait()
 }
 
 function onClick(click: MouseEvent): void {

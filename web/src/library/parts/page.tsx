@@ -3,6 +3,7 @@
 
 import type { ComponentChildren, VNode } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
+import { ignoreEarlyPresses } from '../../shared/single-press.ts'
 import { findGame } from '../data/play.ts'
 import { openRequests } from '../data/requests.ts'
 import { pageHistory, query, store } from '../data/store.ts'
@@ -113,12 +114,16 @@ export function Gate({ children, ...frame }: PageProps): VNode {
   )
 }
 
+function onRequestShown(element: HTMLElement | null): void {
+  if (element !== null) ignoreEarlyPresses(element)
+}
+
 /** The oldest request to play along. It stays in sight while the page scrolls. */
 function Request(): VNode | null {
   const [request, ...others] = openRequests()
   if (request === undefined) return null
   return (
-    <div key={request.title} class="callout heading request" role="alert">
+    <div key={request.title} ref={onRequestShown} class="callout heading request" role="alert">
       <span>
         <strong>
           <bdi>{request.title}</bdi>.
