@@ -326,7 +326,7 @@ networkPolicy:
   # Port on which the name server pods in kube-system listen, such as Gardener's 8053.
   dnsPort: 53
 
-# HTTPS for the page of one relay, through an Ingress. Media does not go this way; see docs/networking.md, HTTPS.
+# HTTPS for the page of one relay, through an Ingress. WebRTC does not go this way; see docs/networking.md, HTTPS.
 ingress:
   enabled: false
   # Name of the NestriRelay, in the release's namespace, or in the first of operator.watchNamespaces if that is not watched.

@@ -15,7 +15,7 @@ export function proxyNotes({ proxy, relay }: Proxied): string[] {
   const port = relay.udpStart || relay.mediaPort
   const isTrusted = relay.trustedProxies.length > 0 || /^(127\.|::1$)/.test(proxy.listen)
   return [
-    `media does not pass your proxy, so forward ${port}/udp and ${port}/tcp to this machine`,
+    `for the smoothest video, forward ${port}/udp and ${port}/tcp to this machine; otherwise it passes your proxy`,
     ...(isTrusted
       ? []
       : ["put your proxy's address into NESTRI_TRUSTED_PROXIES, or all visitors share one rate limit"]),

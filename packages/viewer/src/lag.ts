@@ -162,7 +162,7 @@ function loweredBitrate(now: Medians, history: readonly LagStats[]): Lag | undef
   if (best === undefined || target === undefined || target >= best * LAG_LIMITS.bitrateShare) return undefined
   return lag(
     'bitrate',
-    `The server lowered the picture's bitrate to ${round(target / 1000, 1)} Mbit/s to fit the player's link.`,
+    `The server lowered the picture's bitrate to ${round(target / 1000, 1)} Mbit/s to fit the player's connection or device.`,
   )
 }
 

@@ -2,6 +2,7 @@
 // What page and window tell a spectator whose rendition is `none`.
 
 export const SOUND_ONLY = {
-  title: 'Your connection is too slow for the video',
-  text: 'The sound goes on. The video returns by itself when the connection allows it.',
+  // On a WebSocket, the relay cannot tell a busy page from a slow connection.
+  title: 'Your connection or device is too slow for the video',
+  text: 'The sound goes on. The video returns by itself as soon as it can.',
 } as const

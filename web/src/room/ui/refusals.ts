@@ -16,6 +16,9 @@ const WHOLE_LINK = 'Copy the whole link again, or ask for a new one.'
 const NEW_LINK = 'Ask the person who invited you for a new link.'
 const UNKNOWN = ['The server refused the connection', 'If this happens again, tell the host.'] as const
 
+/** The library's pages have no link. Only the library knows why it has ended their access, and says so next. */
+export const PASS_REFUSED = { title: 'The server has closed this stream' } as const
+
 /** Without a text, the host is still setting up, and reads the relay's sentences at once. */
 const TEXTS: Readonly<Record<string, readonly [title: string, text?: string]>> = {
   ERR_TOKEN_MISSING: ['This link is not complete', WHOLE_LINK],

@@ -51,6 +51,12 @@ test('a tester gets one neutral screen for everything that may be the end of the
   }
 })
 
+test('a page of the library does not say that its person was removed, because a restart also ends its access', () => {
+  const connection = { kind: 'refused', refusal: { code: 'ERR_TOKEN_REMOVED', message: '', hint: '' } } as const
+  const { title, text } = screenOf(input({ connection, isInLibrary: true }))
+  assert.deepEqual([title, text], ['The server has closed this stream', ''])
+})
+
 test("a tester's tab that has lost the game to another one cannot end it", () => {
   const refusal = { code: 'ERR_SUPERSEDED', message: '', hint: '' }
   const { actions } = screenOf(input({ connection: { kind: 'refused', refusal }, isTester: true }))

@@ -14,7 +14,7 @@ import {
 } from '@nestri/viewer'
 import type { MediaState } from '../media/media-path.ts'
 import { sentence } from '../../shared/text.ts'
-import { refusalText } from './refusals.ts'
+import { PASS_REFUSED, refusalText } from './refusals.ts'
 
 /** Everything that decides what is shown over the picture. */
 export interface ScreenInput {
@@ -269,7 +269,7 @@ function awayScreen(input: ScreenInput, connection: Extract<Connection, { kind: 
     })
   }
   const shown = hasPlayed(input)
-  // Media does not pass through the socket that was lost: while frames come the game goes on.
+  // WebRTC's media does not need the socket that was lost: while frames come the game goes on.
   if (shown && (connection.attempt <= QUIET_ATTEMPTS || input.video === 'moving')) {
     return screen('reconnecting', RECONNECTING)
   }
@@ -377,7 +377,7 @@ function refusedScreen(input: ScreenInput, refusal: Refusal): Screen {
   const reload = { action: 'reload', label: 'Reload the page' } as const
   return screen('refused', {
     tone: superseded ? 'calm' : 'bad',
-    ...refusalText(refusal),
+    ...(input.isInLibrary && refusal.code.startsWith('ERR_TOKEN') ? PASS_REFUSED : refusalText(refusal)),
     code: refusal.code,
     actions: [refusal.code === 'ERR_PROTOCOL_VERSION' ? reload : again, ROOMS],
   })
