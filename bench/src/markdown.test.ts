@@ -82,10 +82,10 @@ test('every headline row is recorded', async () => {
   )
 })
 
-test("no recorded time, rate or memory size has a target, except the budgets of automatic states, the gateway and a phone's delay", async () => {
+test("no recorded time, rate or memory size has a target, except the budgets of automatic states, the gateway, a phone's delay and the WebSocket", async () => {
   const absolute = new Set(['µs', 'ms', 's', 'ms/s', '1/s', '% of a core', 'MiB'])
-  // The times of `lines` follow from the emulated line, and not from the machine.
-  const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines')
+  // The times of `lines` follow from the emulated line, and not from the machine. All targets of `socket` are budgets.
+  const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines' && bench !== 'socket')
   const rows = reports.flatMap((one) => one.rows).filter(({ unit }) => absolute.has(unit))
   assert.ok(rows.length > 100)
   assert.deepEqual(
