@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands of docs/nas.md, typed as they stand there, end with friends who play ROMs over HTTPS, under a tenant's
 // LimitRange and quota. A folder stands for the share. The test does the work of cert-manager and of the Ingress
-// controller, from the chart's Ingress.
+// controller, from the chart's Ingress. kube-router enforces network policies, as it does in k3s.
 
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -18,6 +18,7 @@ import { issue, makeCa } from '@nestri/cluster'
 import type { Page } from 'playwright-core'
 import { blocksOf, commandsOf, standInDefinition } from '../chart/document.ts'
 import { openBrowser } from '../support/browser.ts'
+import { enforcePolicies } from '../support/cluster/policies.ts'
 import { withImages } from '../support/cluster/retroarch.ts'
 import { writeRomVolume } from '../support/cluster/rom-volume.ts'
 import { install, openSuite, step } from '../support/cluster/suite.ts'
@@ -43,6 +44,7 @@ const PAGE_NODE_PORT = 30_088
 const suite = await openSuite()
 const { kubectl, helm } = suite
 const cluster = await withImages(suite, ['runner-roms'])
+const policies = await enforcePolicies(cluster, suite.kubeconfig)
 const blocks = (await blocksOf('docs/nas.md')).filter(({ heading }) => heading === 'Install')
 const commands = blocks.flatMap(({ text }) => commandsOf(text))
 const clone = await mkdtemp(join(tmpdir(), 'nestri-recipe-'))
@@ -120,6 +122,7 @@ after(async () => {
   await kubectl.run(['delete', 'pv/nestri-nas', 'sc/nestri-homes', 'crd/issuers.cert-manager.io', '--ignore-not-found'])
   for (const folder of [clone, join(cluster.root, SHARE)]) await rm(folder, { recursive: true, force: true })
   await install(suite)
+  await policies[Symbol.asyncDispose]()
 })
 
 step('the reader has a share, the images and an edited example', async () => {
