@@ -29,8 +29,8 @@ const SUFFIX = '.test.ts'
 const journeysWith = (columns) => filesWith({ tier: 'cluster', ...columns }).map((file) => basename(file, SUFFIX))
 const found = journeysWith({})
 const FIRST = ['play']
-/** End or change the operator that the others use. */
-const ALONE = ['failures', 'gpu', 'library', 'uninstall', 'upgrade']
+/** End or change the operator that the others use, or measure pauses that another room's start would lengthen. */
+const ALONE = ['failures', 'gpu', 'library', 'mesh-failover', 'uninstall', 'upgrade']
 /** Looks back at all others. */
 const LAST = ['rights']
 /** Build much, and leave the cluster changed: they run only by name, as `npm run verify:long` does it. */

@@ -26,7 +26,9 @@ async function openWatchedPage({ browser }: ViewerPlace, name: string, link: str
     const note = (what: string): number =>
       signalling.push(`${Math.round(performance.now())} ms ${name} ${new URL(socket.url()).host} ${what}`)
     const noteMessage = ({ payload }: { payload: string | Buffer }): void => {
-      const { type = '', code, state, reason, url } = JSON.parse(String(payload)) as Partial<Record<string, string>>
+      // Media is binary.
+      if (typeof payload !== 'string') return
+      const { type = '', code, state, reason, url } = JSON.parse(payload) as Partial<Record<string, string>>
       if (/^(hello|welcome|migrate|offer|answer|restart|room-state|error)$/.test(type))
         note([type, code, state, reason, url].filter(Boolean).join(' '))
     }

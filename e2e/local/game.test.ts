@@ -19,8 +19,8 @@ test('the page says that the game starts, has ended or has stopped, and nothing 
   await page.routeWebSocket(/\/signal$/, (socket) => {
     const server = socket.connectToServer()
     server.onMessage((data) => {
-      const message = JSON.parse(String(data)) as RelayToViewer
-      if (message.type !== 'room-stats' || message.stats === null) {
+      const message = typeof data === 'string' ? (JSON.parse(data) as RelayToViewer) : undefined
+      if (message?.type !== 'room-stats' || message.stats === null) {
         socket.send(data)
         return
       }

@@ -38,7 +38,8 @@ function lastWelcome(page: Page): { room?: string; resume?: string } {
   const last = {}
   page.on('websocket', (socket) =>
     socket.on('framereceived', ({ payload }) => {
-      const { type: kind, room, resume } = JSON.parse(String(payload)) as Record<string, string>
+      if (typeof payload !== 'string') return
+      const { type: kind, room, resume } = JSON.parse(payload) as Record<string, string>
       if (kind === 'welcome') Object.assign(last, { room, resume })
     }),
   )
