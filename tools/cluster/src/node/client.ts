@@ -105,6 +105,8 @@ async function link(client: number, node: number, { number, nodeSide, address }:
   await inside(node, 'link', 'set', peer, 'up')
   await inside(client, 'link', 'set', 'lo', 'up')
   await inside(client, 'address', 'add', `${address}/30`, 'dev', CLIENT_LINK)
+  // A link-local address appears seconds after its link, and Chromium then aborts its requests. IPv6 may be off.
+  await inside(client, 'link', 'set', CLIENT_LINK, 'addrgenmode', 'none').catch(() => undefined)
   await inside(client, 'link', 'set', CLIENT_LINK, 'up')
   await inside(client, 'route', 'add', 'default', 'via', nodeSide)
 }
