@@ -64,6 +64,7 @@ for (const [name, openIt] of Object.entries({ Chromium: openBrowser, Firefox: op
 /** Runs in the page. WebRTC connects late, while the request for the WebSocket's media is on its way to the relay. */
 function connectLate(): void {
   const held: (() => void)[] = []
+  const waiting: (() => void)[] = []
   const connections: RTCPeerConnection[] = []
   Object.assign(window, { connections })
   window.WebSocket = class extends WebSocket {
@@ -75,11 +76,13 @@ function connectLate(): void {
   window.RTCPeerConnection = class extends RTCPeerConnection {
     override async setRemoteDescription(offer: RTCSessionDescriptionInit): Promise<void> {
       connections.push(this)
-      await new Promise((resolve) => void setTimeout(resolve, 2_100))
+      await new Promise<void>((resolve) => void waiting.push(resolve))
       await super.setRemoteDescription(offer)
     }
   }
   setInterval(() => {
+    const hasFallenBack = held.length > 0 || (window as { nestri?: { path?: string } }).nestri?.path === 'websocket'
+    if (hasFallenBack) for (const goOn of waiting.splice(0)) goOn()
     if (connections.at(-1)?.connectionState === 'connected') for (const send of held.splice(0)) send()
   }, 20)
 }
