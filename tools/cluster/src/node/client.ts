@@ -2,6 +2,7 @@
 // A machine elsewhere, as far as a cluster can tell: a network namespace whose only link leads to the node. Nothing of it
 // goes through the host, so the host need not forward packets.
 
+import { existsSync } from 'node:fs'
 import { readlink } from 'node:fs/promises'
 import { spawnChild, waitFor } from '@nestri/runtime'
 import type { Child } from '@nestri/runtime'
@@ -106,7 +107,7 @@ async function link(client: number, node: number, { number, nodeSide, address }:
   await inside(client, 'link', 'set', 'lo', 'up')
   await inside(client, 'address', 'add', `${address}/30`, 'dev', CLIENT_LINK)
   // A link-local address appears seconds after its link, and Chromium then aborts its requests. IPv6 may be off.
-  await inside(client, 'link', 'set', CLIENT_LINK, 'addrgenmode', 'none').catch(() => undefined)
+  if (existsSync('/proc/sys/net/ipv6')) await inside(client, 'link', 'set', CLIENT_LINK, 'addrgenmode', 'none')
   await inside(client, 'link', 'set', CLIENT_LINK, 'up')
   await inside(client, 'route', 'add', 'default', 'via', nodeSide)
 }
