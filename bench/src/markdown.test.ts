@@ -84,8 +84,8 @@ test('every headline row is recorded', async () => {
 
 test("no recorded time, rate or memory size has a target, except the budgets of automatic states, the gateway, a phone's delay and the WebSocket", async () => {
   const absolute = new Set(['µs', 'ms', 's', 'ms/s', '1/s', '% of a core', 'MiB'])
-  // The times of `lines` follow from the emulated line, and not from the machine. All targets of `socket` are budgets.
-  const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines' && bench !== 'socket')
+  // The times of `lines` follow from the emulated line, and not from the machine.
+  const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines')
   const rows = reports.flatMap((one) => one.rows).filter(({ unit }) => absolute.has(unit))
   assert.ok(rows.length > 100)
   assert.deepEqual(
@@ -93,7 +93,20 @@ test("no recorded time, rate or memory size has a target, except the budgets of 
     rows
       .filter(({ name, target }) => target !== null && !/^(sound-behind|home) /.test(`${name} `))
       .map(({ name }) => name),
-    ['delay game-boy', 'delay playstation', 'later-than-view', 'gateway-cpu', 'added delay'],
+    [
+      'delay game-boy',
+      'delay playstation',
+      'later-than-view',
+      'gateway-cpu',
+      'added delay',
+      'first-frame chromium websocket',
+      'added-delay chromium',
+      'first-frame firefox websocket',
+      'added-delay firefox',
+      'fresh-after drop-1.5M websocket',
+      'crowd-cpu',
+      'stalled-memory',
+    ],
   )
 })
 

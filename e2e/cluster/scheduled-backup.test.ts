@@ -213,9 +213,8 @@ stage('its file comes out of the retained volume, and restores the deleted names
 step('the status of the restored namespace names the newest backup', async (t) => {
   if (!isOnTrack) return t.skip('an earlier step failed')
   const status = await ends(nestri('status'), 1, /^ {2}backup +the newest is /m)
-  // The test cluster's storage class does not retain homes. Its network enforces no policies, which the operator may not
-  // have found out yet.
-  assert.deepEqual(status.match(/^! (?!network)\w+/gm), ['! homes'])
+  // The test cluster's storage class does not retain homes. Its network enforces no policies.
+  assert.deepEqual(status.match(/^! \w+/gm), ['! homes', '! network'])
 })
 
 stage('one home is restored while another person plays, and nothing else changes', async () => {
