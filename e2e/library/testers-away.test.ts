@@ -111,7 +111,7 @@ async function behindFirewall(): Promise<void> {
   const texts = await watchTexts(page)
   await click(page, 'Play')
   await sees(page, 'over UDP and over TCP')
-  await sees(page, 'The fallback needs HTTPS')
+  await sees(page, 'Video by WebSocket needs HTTPS')
   await inspect(page, 'tester-no-path')
   await sees(scene.host, 'no video reaches this tester')
   await sees(page, 'no video reached this browser', 90_000)

@@ -21,7 +21,7 @@ export function webCodecsProblem(): string | undefined {
 
 /** Says what video over the WebSocket needs and lacks. */
 export function socketProblem(need: string): string {
-  return `The fallback needs ${need}.`
+  return `Video by WebSocket needs ${need}.`
 }
 
 /** Whether the browser says that it runs on a TV. */
