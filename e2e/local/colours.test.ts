@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import { NO_WEBRTC } from '../support/browser-profiles.ts'
 import {
   openBrowser,
   openFirefox,
@@ -20,7 +21,6 @@ const GREEN = [0x20, 0xc0, 0x40]
 /** The wrong matrix is off by more than 20. */
 const MAX_ERROR = 6
 const GAME = `gst-launch-1.0 videotestsrc is-live=true pattern=solid-color foreground-color=0xff20c040 ! video/x-raw,width=1280,height=720,framerate=5/1 ! ximagesink`
-const NO_WEBRTC = 'delete window.RTCPeerConnection; delete window.RTCRtpReceiver'
 /** The pointer is in the centre. */
 const PIXEL = `(() => {
   const video = document.querySelector('#video')

@@ -7,6 +7,7 @@ import { test } from 'node:test'
 import '@nestri/testing/end-process'
 import { TestViewer } from '@nestri/testing/viewer'
 import type { Browser, Page } from 'playwright-core'
+import { NO_WEBRTC } from '../support/browser-profiles.ts'
 import {
   blockWebRtc,
   inviteClaims,
@@ -30,7 +31,6 @@ const SMALL = {
   NESTRI_ADAPTIVE_RESOLUTION: 'false',
   NESTRI_SECOND_RENDITION: 'false',
 }
-const NO_WEBRTC = 'delete window.RTCPeerConnection; delete window.RTCRtpReceiver'
 
 async function open(browser: Browser, link: string, ...scripts: (string | (() => void))[]): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: 800, height: 600 } })

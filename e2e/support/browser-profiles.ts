@@ -81,3 +81,6 @@ function removeFeatures(paths: readonly string[]): void {
   if (!('requestFullscreen' in Element.prototype))
     Object.assign(HTMLVideoElement.prototype, { webkitEnterFullscreen: () => undefined })
 }
+
+/** A script that makes a page's browser one without WebRTC, as a policy or an extension does. */
+export const NO_WEBRTC = 'delete window.RTCPeerConnection; delete window.RTCRtpReceiver'
