@@ -95,11 +95,13 @@ export function phaseOfPart(part, files) {
 }
 
 /**
- * The level release builds once, and then runs its files tier by tier.
+ * The level release builds once, and then runs its files tier by tier. The journeys on one cluster come last, because
+ * the other tiers report a failure sooner.
  * @returns {Phase[]}
  */
 export function releasePhases() {
   const tiers = new Set(ROWS.filter(({ file }) => runsInRelease(file)).map(({ tier }) => tier))
+  const filesOf = (/** @type {string} */ tier) => filesWith({ tier, level: 'release' })
   const builds = [
     BUILD_E2E,
     program('images.mjs', 'runner-roms'),
@@ -114,10 +116,8 @@ export function releasePhases() {
       again: 'npm run verify:long -- --level release',
       isRequired: true,
     },
-    ...[...tiers].map((tier) => {
-      const files = filesWith({ tier, level: 'release' })
-      return tier === 'cluster' ? onOneCluster(files) : phaseOfTier(tier, files)
-    }),
+    ...[...tiers.difference(new Set(['cluster']))].map((tier) => phaseOfTier(tier, filesOf(tier))),
+    onOneCluster(filesOf('cluster')),
     {
       name: 'oldest',
       what: 'the install guide and a room on the oldest Kubernetes that we support',
