@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { CommandError } from '@nestri/native'
-import { decoderOfOffer, type Refusal } from '@nestri/protocol'
+import { decoderOfOffer, isSwitchOff, type Refusal } from '@nestri/protocol'
 import type { IceServer, RelayToViewer, StreamStats } from '@nestri/protocol'
 import {
   type Connection,
@@ -55,8 +55,6 @@ export class ViewerSession implements Disposable {
   readonly #stack = new DisposableStack()
   #hasFrame = false
   #isStalled = false
-  /** First the runner has gone and now the relay, which is how `nestri start` ends. */
-  #isPackingUp = false
 
   constructor(options: ViewerSessionOptions) {
     this.#options = options
@@ -106,10 +104,9 @@ export class ViewerSession implements Disposable {
         new ExpectedError({ code: printable(code), message: printable(message), hint: printable(hint) }),
       )
     }
-    if (connection.kind === 'joined') this.#isPackingUp = false
     if (connection.kind === 'waiting' && connection.attempt >= FIRST_DIALS && connection.refusal === undefined) {
       const { sockets } = this.#options
-      if (this.#isPackingUp) this.#end.resolve()
+      if (isSwitchOff(this.#state?.outlook?.cause)) this.#end.resolve()
       else if (this.#state === undefined) void sockets.whyClosed().then(this.#end.reject)
     }
     return this.#show()
@@ -120,7 +117,6 @@ export class ViewerSession implements Disposable {
     if (this.#decoders.onNotice(refusal)) this.#awaitOtherFormat()
     else if (code === 'ERR_CONNECT_TIMEOUT') this.#reconnect(message)
     else if (code !== 'ERR_DRAINING') this.#options.overlay.note(message)
-    else this.#isPackingUp = this.#hasFrame && this.#state?.state === 'waiting' && this.#state.outlook === undefined
   }
 
   #onMessage(message: RelayToViewer): void {
