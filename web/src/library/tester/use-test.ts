@@ -5,7 +5,7 @@ import type { Refusal } from '@nestri/protocol'
 import type { Command, CommandBody, CommandResult, TestView } from '@nestri/protocol/library'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { send } from '../data/portal.ts'
-import { portalNowMs, store } from '../data/store.ts'
+import { store } from '../data/store.ts'
 import { lagSampleOf, type Second } from './lag-sample.ts'
 import type { LinkEnd } from './texts.ts'
 
@@ -34,10 +34,11 @@ export function useTest(
   measured: () => Second | undefined,
 ): TestState & { refresh: (view?: TestView) => void } {
   const [state, setState] = useState<TestState>({})
-  const polls = useRef({ round: 0, failedMs: Infinity }).current
+  const polls = useRef({ round: 0, failedMs: Infinity, maxSkewMs: 0 }).current
   const poll = async (round: number): Promise<void> => {
     if (round !== polls.round) return
     const [askedMs, lag] = [performance.now(), lagSampleOf(measured(), performance.now())]
+    const askedUnixMs = Date.now()
     const answer = await send('read-test', { ...visitor, ...(lag && { lag }) }).catch(
       (error: unknown) => (error as Partial<Refusal>).code ?? '',
     )
@@ -46,10 +47,12 @@ export function useTest(
     if (typeof answer !== 'string') {
       polls.failedMs = Infinity
       store.skewMs = answer.nowUnixMs - Date.now()
+      // `skewMs` is too low by the time that the answer took, which can be seconds on a busy device.
+      polls.maxSkewMs = answer.nowUnixMs - askedUnixMs
       setState({ view: answer })
       return void setTimeout(() => void poll(round), pollMs(answer))
     }
-    if (FINAL.test(answer)) return setState(({ view }) => ({ view, linkEnd: concludedEnd(view) }))
+    if (FINAL.test(answer)) return setState(({ view }) => ({ view, linkEnd: concludedEnd(view, polls.maxSkewMs) }))
     polls.failedMs = answer === 'ERR_PORTAL_BUSY' ? Infinity : Math.min(polls.failedMs, askedMs)
     setState((before) => ({ ...before, isAway: performance.now() - polls.failedMs >= QUIET_MS }))
     setTimeout(() => void poll(round), spread(POLL_MS.session))
@@ -66,10 +69,9 @@ export function useTest(
 }
 
 /** The portal gives one answer for both ends, so that it reveals nothing to somebody who guesses. */
-function concludedEnd(view: TestView | undefined): LinkEnd {
+function concludedEnd(view: TestView | undefined, maxSkewMs: number): LinkEnd {
   if (view?.expiresUnixMs === undefined) return 'gone'
-  // The page's idea of the portal's clock is late by the way of an answer.
-  return portalNowMs() + QUIET_MS >= view.expiresUnixMs ? 'expired' : 'revoked'
+  return Date.now() + maxSkewMs >= view.expiresUnixMs ? 'expired' : 'revoked'
 }
 
 function pollMs({ session }: TestView): number {
