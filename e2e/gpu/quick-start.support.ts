@@ -128,7 +128,8 @@ export function testCard(card: CardName, encoder: string): void {
     skip: needsRoot || (!LONG && 'it runs in npm run verify:long'),
   }, async () => {
     await using stack = new AsyncDisposableStack()
-    const { gpu, launcher, browser } = await start(stack, card, DOOM)
+    // In a sandbox, the test driver cannot record its calls.
+    const { gpu, launcher, browser } = await start(stack, card, DOOM, ['--without-sandbox'])
     assert.match(launcher.program.lines.join('\n'), isLive)
     const { line, page } = await joinByLine(stack, browser, launcher, launcher.player, 30_000)
     await page.getByRole('button', { name: 'Play with sound' }).click()

@@ -36,6 +36,8 @@ const HERE = '10.77.0.250'
 const [STUDIO_PORT, PROXY_PORT] = [8001, 8002]
 const STUDIO = `http://localhost:${STUDIO_PORT}`
 const ABSENT_MS = 45_000
+/** The portal learns from the relay's next report that a tab has closed. */
+const NOTICED_SECONDS = 5
 
 const network = new TestNetwork()
 // The switch also gives the other browsers more than loopback, which WebRTC needs.
@@ -124,14 +126,17 @@ async function behindFirewall(): Promise<void> {
 async function closedTab(): Promise<void> {
   const link = await newLink(scene.host, { game: 'doom', minutes: 3 })
   const page = await openDevice(scene.site.browser, link)
+  const startedMs = performance.now()
   await click(page, 'Play')
   await showsGame(page)
   await page.close()
+  // Three games start at once, so the tab may have been open for a long time.
+  const openSeconds = (performance.now() - startedMs) / 1_000
   await sleep(ABSENT_MS)
   const [running] = await recordsOf(scene.host, link)
   await command(scene.host, 'revoke-test-link', { id: running?.link ?? '' })
   const record = await until('the end', async () => (await recordsOf(scene.host, link)).find(({ end }) => end))
-  assert.ok(record.playedSeconds < ABSENT_MS / 3_000, `${record.playedSeconds} s`)
+  assert.ok(record.playedSeconds < openSeconds + NOTICED_SECONDS, `${record.playedSeconds} s of ${openSeconds} s`)
 }
 
 async function expiringLink(): Promise<void> {

@@ -59,7 +59,7 @@ describe('the seat of a player', () => {
     })
     await ask()
     await inDialog(page, 'Not now')
-    await page.getByText('wants to play').waitFor({ state: 'detached' })
+    await page.getByText('wants to play').first().waitFor({ state: 'detached' })
     await friend.waitForTimeout(500)
     assert.equal(await friend.locator('.seat-note').textContent(), 'Asked')
     for (const one of [friend, page]) {

@@ -143,6 +143,6 @@ test('the room changes to a format that WebCodecs decodes, or the page names the
   }
   await using _runner = await openRunner(relay, { room: ROOM, epoch: 2, env: { ...SMALL, VIDEO_ENCODER: 'x264enc' } })
   const page = await open(browser, link, blockWebRtc, lacksH264)
-  await sees(page, /needs a decoder for H\.264/)
+  await sees(page, /cannot decode H\.264, and the room's encoder makes no format that it can/)
   assert.equal(await page.locator('#video').count(), 0)
 })
