@@ -273,7 +273,7 @@ describe('containers', () => {
     await turnsInDoom(friend)
 
     assert.match(await inLibrary('nestri status'), /Freedoom/)
-    assert.match(await inLibrary('nestri backup - | tar -tz'), /^homes\/bo\/.*log$/m)
+    assert.match(await inLibrary('nestri backup --allow-in-use - | tar -tz'), /^homes\/bo\/.*log$/m)
   })
 })
 
