@@ -63,8 +63,11 @@ describe('a room with an X11 program', () => {
     await page.mouse.click(640, 400)
     await pause(1_000)
     await page.mouse.click(640, 400)
-    await pause(1_000)
-    assert.ok((await shownCodes()).includes(BTN_LEFT))
+    await waitFor(async () => (await shownCodes()).includes(BTN_LEFT), {
+      what: 'BTN_LEFT in the picture',
+      deadlineMs: 10_000,
+      everyMs: 1_000,
+    })
   })
 
   test('a key pressed in the page shows its code in the picture', async () => {

@@ -170,6 +170,8 @@ test('a young session is in the store with some of its time, for a crash or a ba
   await playtest.play()
   for (let i = 0; i < 10; i++) {
     await playtest.pass(3)
+    // A listing may start a write, and the next listing waits for it.
+    await playtest.results()
     await playtest.results()
   }
   const { records } = await decodeRecords(playtest.site.world.results.text ?? '', 'results')
